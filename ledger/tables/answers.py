@@ -1,4 +1,8 @@
-"""What a person has answered (câu trả lời) to the questions about a file."""
+"""Hold a person's answers (câu trả lời) to the questions that came up while reading a file.
+
+A question is an ambiguity, such as whether 1.000 means one or a thousand. Answers come from the
+fields of a web page or from command-line options, and the file is then read again.
+"""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -14,7 +18,7 @@ from ledger.tables.questions import CHOICE, QUESTIONS, RULING, RowConfirmation
 
 @dataclass(eq=False)
 class Preview:
-    """Collects for a page the sheets that were read, by file and name, and answered questions."""
+    """Collects what a preview page shows: the sheets, by file and name, and answered questions."""
 
     sheets: dict[tuple[str, str], Sheet] = field(default_factory=dict)
     answered: dict[str, FileFault] = field(default_factory=dict)
@@ -42,18 +46,18 @@ def parse_choices(choices: Iterable[str] | None) -> tuple[tuple[str, str], ...]:
 
 
 class Answers(NamedTuple):
-    """What a person has decided about a file; None where nobody was asked."""
+    """A person's decisions about how to read a file; a field is None while unanswered."""
 
     decimal: str | None = None
     """The decimal mark: a comma or a dot."""
     dates: str | None = None
-    """`day` or `month`: what stands first in dates such as 05/12/2024."""
+    """`day` or `month`: which comes first in dates such as 05/12/2024."""
     year: str | None = None
     """The year of days written without one."""
     unit: str | None = None
     """The code of the unit whose self-score the file is."""
     chosen: tuple[tuple[str, str], ...] = ()
-    """The key of each question between candidates, with the chosen one."""
+    """Pairs of key and answer, for multiple-choice questions and manual corrections."""
     previewed: bool = False
     """The person sees warnings, and checks each line in a form, before anything is recorded."""
     preview: Preview | None = None
@@ -61,7 +65,7 @@ class Answers(NamedTuple):
     """The same file was just read for other figures, and its unread columns were asked about."""
 
     def grid(self, file: str, sheet: str) -> SheetGrid:
-        """Return the grid of a sheet; without a preview, one that notes nothing."""
+        """Return a sheet's grid of corrections; without a preview, one that stores nothing."""
         previewed_sheet = self.preview.sheets.get((file, sheet)) if self.preview else None
         return previewed_sheet.grid if previewed_sheet else _NO_GRID
 
@@ -81,7 +85,7 @@ def answers_in(fields: Mapping[str, str]) -> dict[str, str]:
 
 
 def parse_answers(fields: Mapping[str, str], preview: Preview | None = None) -> Answers:
-    """Return the answers that stand in some fields, by the keys of their questions."""
+    """Build `Answers` from form fields that are named after the keys of questions."""
     answers = answers_in(fields)
     choices = tuple(sorted((key, value) for key, value in answers.items() if key not in QUESTIONS))
     return Answers(

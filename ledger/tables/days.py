@@ -17,7 +17,7 @@ NUMERIC_DAY = re.compile(
     r"|(?P<first>[0-9]{1,2})\s*(?P<sign>[-/.])\s*(?P<second>[0-9]{1,2})\s*(?P=sign)\s*"
     r"(?P<last_year>[0-9]{4}|[0-9]{2}))(?![0-9/:])"
 )
-"""A day in figures. The caller settles whether day or month comes first, and writes it as ISO."""
+"""A date in digits. The caller decides whether day or month is first, and rewrites it as ISO."""
 
 _LONGEST = 80
 _MONTH_NUMBERS = {
@@ -81,6 +81,7 @@ def _moment_in(text: str) -> datetime | None:
     if not (has_month_name or _ISO_DAY.search(text)):
         return None
     try:
+        # Parse with two different defaults: the results differ if the text lacks a part.
         moment, other = (
             parser.parse(text, _WORDS, default=default, dayfirst=has_month_name, tzinfos=_zone)
             for default in _DEFAULTS
@@ -99,7 +100,11 @@ def _english_month(match: re.Match[str]) -> str:
 
 
 def _zone(name: str | None, offset: int | None) -> tzinfo | None:
-    """Return a text's time zone. ValueError: it has only a name, and CST, say, names several."""
+    """Return a time zone from its offset, or None for local time.
+
+    Raises ValueError for a bare name other than ICT, because a name such as CST is
+    ambiguous.
+    """
     if offset is not None:
         return timezone(timedelta(seconds=offset))
     if name not in {None, "ICT"}:

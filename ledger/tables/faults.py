@@ -18,13 +18,13 @@ _EXCERPT_LENGTH = 60
 
 
 class FileFault(NamedTuple):
-    """An error. Line 0: the whole file; no column: the whole row.
+    """An error in a file. Line 0 means the whole file; no column means the whole row.
 
-    `cell` is its place as a spreadsheet program shows the file.
-
-    `heading` is what the file calls the column, if that is not the column's name. `question` is the
-    key of the question whose answer removes the error; `asked` is that question, if its candidates
-    come from the file.
+    `says` is the message, `found` the offending content, and `accepts` describes valid
+    values. `cell` is a spreadsheet address, such as D11. `heading` is what the file calls
+    the column, if that is not the column's name. `question` is the key of the question
+    whose answer removes the error; `asked` is that question, if its candidates come from
+    the file.
     """
 
     file: str
@@ -119,7 +119,7 @@ class FileFault(NamedTuple):
 
 
 class Detail(Bilingual):
-    """A remark that cannot change a result, so that a command may keep it for `--all`."""
+    """A remark that cannot change a result, so a command may print it only with `--all`."""
 
     __slots__ = ()
 
@@ -135,7 +135,7 @@ def remark_on(file: str, says: str) -> str:
 
 
 def given_up(file: str, unchecked_rows: int) -> FileFault:
-    """Return the fault that ends the search for further ones in a file."""
+    """Return the fault that says checking stopped because the file has too many faults."""
     says = both(
         f"đã có {MOST_FAULTS} lỗi nên dừng lại; còn {unchecked_rows} dòng chưa kiểm tra",
         f"Checking stopped after {MOST_FAULTS} faults, with {unchecked_rows} rows to go.",
@@ -154,9 +154,10 @@ class FaultyFiles(Invalid):
     def __init__(
         self, faults: tuple[FileFault, ...], skipped_checks: tuple[FileFault, ...] = ()
     ) -> None:
-        """Sort the errors by file and line.
+        """Build the message from the first `FAULTS_LISTED` faults, in the order given.
 
-        `skipped_checks` says what could not be checked because of them and may contain more errors.
+        `skipped_checks` says what could not be checked because of them and may contain more
+        errors.
         """
         lines = [fault.bilingual for fault in (*faults[:FAULTS_LISTED], *skipped_checks)]
         if unlisted_count := len(faults[FAULTS_LISTED:]):

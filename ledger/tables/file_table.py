@@ -1,4 +1,7 @@
-"""A table as data: the columns that a kind declares, and the rows that were read under them."""
+"""Define the columns that an importer expects (`Layout`) and the rows it gets (`FileTable`).
+
+A fault is an error in the file; a remark is a note that does not block the import.
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -15,12 +18,18 @@ from ledger.text.unreadable import UnreadableFile
 
 
 class Column(NamedTuple):
-    """A column: its reader, whether it or a cell in it may be missing, and its usual headings.
+    """An expected column: its name, the function that parses its cells, and accepted headings.
 
-    `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the better
-    heading is taken, and the other column is named as left out.
-    `above`: the paper's head may give one value for all rows instead, such as the year.
-    `personal`: it is meant for a person's data, so no ruling quotes its cells (ADR 14).
+    `optional`: the column may be missing. `blank`: its cells may be empty.
+
+    `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the
+    better heading wins, and the other column is reported as left out.
+
+    `above`: the text above the table may give one value for all rows instead, such as the
+    year.
+
+    `personal`: it holds personal data, so the record of a manual correction does not quote
+    its cells (ADR 14).
     """
 
     name: str
@@ -39,7 +48,7 @@ class Column(NamedTuple):
 
 
 def spare(name: str, reader: Reader, *headings: str, personal: bool = False) -> Column:
-    """Return a column that may be missing."""
+    """Return an optional column whose cells may also be empty."""
     return Column(name, reader, optional=True, blank=True, headings=headings, personal=personal)
 
 
@@ -52,10 +61,11 @@ def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
 
 @dataclass(frozen=True, slots=True)
 class Layout:
-    """A file's name and its columns. `units` has the names of the known units, by code.
+    """The expected name and columns of a file. `units` has the known units' names, by code.
 
-    `years` are those of the season. `telling` are the headings of columns that the table does not
-    take, although any word in them can change a result.
+    `years` are those of the season. `telling` are the headings of columns that are not
+    imported, although any word in them could change a result, so a person is asked about
+    them.
     """
 
     file: str
@@ -133,7 +143,7 @@ class FileTable:
     remarks: list[str] = field(default_factory=list)
     named: str = ""
     _found: dict[object, Any] = field(default_factory=dict, repr=False, compare=False)
-    """What was worked out about the rows, which never change."""
+    """Cache for `rows_by` and `reads`; the rows never change."""
     totals: tuple[FileRow, ...] = ()
 
     @property
@@ -171,7 +181,7 @@ class FileTable:
         return self._found[column]  # type: ignore[no-any-return]
 
     def knows_all(self, column: str) -> bool:
-        """Return whether the cells of all rows in a column could be read."""
+        """Return whether every row has a readable, non-empty value in a column."""
         return self.readable and None not in self.rows_by(column)
 
     def reads(self, *columns: str) -> bool:

@@ -1,8 +1,8 @@
-"""The grid of a sheet: a person's corrections to it, and how the reader interpreted it.
+"""Hold a person's corrections to a sheet, and a record of how the reader interpreted it.
 
-A ruling is a person's correction of the role of a row, the heading of a column or the text of a
-cell. Every copy of a sheet shares one grid, so readers write to it wherever they decide something.
-Rows have their numbers; columns count from 0.
+A preview page shows both as a grid. A ruling is a person's correction of the role of a row, the
+heading of a column or the text of a cell. Every copy of a sheet shares one grid, so readers
+write to it wherever they decide something. Rows count from 1, columns from 0.
 """
 
 from dataclasses import dataclass, field
@@ -20,7 +20,11 @@ IGNORED = "-"
 
 @dataclass(eq=False, slots=True)
 class SheetGrid:
-    """`key` begins the keys of its rulings; a grid without one is not shown, and notes nothing."""
+    """One sheet's rulings (`ruled_*`) and the reader's interpretation (the other fields).
+
+    `key` is the prefix of its rulings' keys. A grid without a key is not shown, and stores
+    no roles or values.
+    """
 
     key: str = ""
     ruled_rows: dict[int, str] = field(default_factory=dict)
@@ -28,7 +32,7 @@ class SheetGrid:
     """The heading under which a column is to be read."""
     ruled_cells: dict[tuple[int, int], str] = field(default_factory=dict)
     roles: dict[int, tuple[str, str]] = field(default_factory=dict)
-    """What each row was taken for, with a note. A row without an entry is not read."""
+    """The role in which each row was read, with a note. A row without an entry is not read."""
     meanings: dict[int, str] = field(default_factory=dict)
     offered: dict[str, None] = field(default_factory=dict)
     """The usual headings of the columns that the reader knows."""
@@ -38,12 +42,12 @@ class SheetGrid:
     values: dict[tuple[int, int], str] = field(default_factory=dict)
 
     def took(self, row: int, role: str, note: str = "") -> None:
-        """Note what a row was taken for; the last call counts."""
+        """Store the role in which a row was read (see `ROW_ROLES`); the last call wins."""
         if self.key:
             self.roles[row] = role, note
 
     def records(self, row: int, column: int | None, value: object) -> None:
-        """Note what will be recorded for a cell: a figure, a day, or words."""
+        """Store, for display, the value that will be imported from a cell."""
         if not self.key or column is None or row in self.header_rows:
             return
         if isinstance(value, Decimal):
@@ -52,7 +56,7 @@ class SheetGrid:
             self.values[row, column] = value if isinstance(value, str) else viet_day(value)
 
     def role(self, row: int) -> tuple[str, str]:
-        """Return what a row was taken for, with a note."""
+        """Return the role in which a row was read, and a note on it."""
         return ("heading", "") if row in self.header_rows else self.roles.get(row, ("out", ""))
 
 

@@ -1,4 +1,11 @@
-"""Find a table by its headings (tiêu đề cột), wherever it stands on a sheet."""
+"""Find a table's header (tiêu đề cột) anywhere on a sheet, and classify cells and rows.
+
+Callers list the accepted headings of each column, best first; a heading's "rank" is its index
+in that list. A "place" is a column index, and "rivals" are several columns whose headings fit
+the same expected column. A "ruling" is a person's correction (see `grids`). The helpers
+recognise totals, row numbers such as «I.1», and "stationery" (letterheads and signatures). Most
+patterns match Vietnamese without diacritics, as `plain` returns it.
+"""
 
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
@@ -12,10 +19,10 @@ from ledger.tables.files.sheets import Cell, Sheet, SheetRow, letters
 from ledger.tables.grids import IGNORED
 
 _HeadingLookup = Mapping[str, tuple[int, str]]
-"""The rank and the column of each known heading."""
+"""Maps a normalised heading to its rank (0 is best) and the name of its column."""
 
 LOOKED_AT = 200
-"""The header stands among the first rows that are not blank."""
+"""How many non-blank rows at the top of a sheet are searched for the header."""
 
 _NOT_WORDS = re.compile(r"[\W_]+")
 _SIGNED = re.compile(
@@ -79,7 +86,7 @@ _IN_BRACKETS = re.compile(r"\([^()]*\)")
 
 
 def plain(cell: Cell) -> str:
-    """Return words as people compare them: without marks, case, signs or what is in brackets.
+    """Normalise text for comparing: no diacritics, case, punctuation or words in brackets.
 
     >>> plain("  Điểm  TỰ chấm (Đtc)"), plain("Số, ngày QĐ")
     ('diem tu cham', 'so ngay qd')
@@ -131,7 +138,7 @@ class RowNumber(NamedTuple):
 
     number: str = ""
     mark: str = ""
-    """What sets the number off: a word such as `tieuchi`, or a sign. Without one, the bullet."""
+    """The number's label (such as `tieuchi`) or punctuation; in an unnumbered row, its bullet."""
     words: str = ""
 
 
@@ -145,6 +152,8 @@ def row_number(number: Cell, name: Cell = "") -> RowNumber:
     text = unicodedata.normalize("NFC", number_text or says).translate(_ROMAN_SIGNS)
     if label_match := _LABELLED.fullmatch(text):
         label, figure, ordinal, sign, rest = label_match.groups()
+        # A label and number count if they fill the number cell. If text follows them, it must begin
+        # after punctuation or with a capital, and the other cell must be empty.
         if (sign or rest[0].isupper()) and not (number_text and says) if rest else number_text:
             figure = figure or str([*map(plain, _ORDINALS)].index(plain(ordinal)) + 1)
             return RowNumber(figure, plain(label).replace(" ", ""), rest or says)
@@ -178,7 +187,7 @@ def is_number(cell: Cell) -> bool:
 
 
 def number_and_words(number: Cell, name: Cell) -> tuple[str, str]:
-    """Return what `row_number` does, without the mark.
+    """Return a row's number and text, as `row_number` splits them.
 
     >>> number_and_words("", "I.1. Thu ngân sách"), number_and_words("B - Điểm trừ", "")
     (('I.1', 'Thu ngân sách'), ('B', 'Điểm trừ'))
@@ -230,11 +239,12 @@ def outside_named(cell: Cell) -> str:
 
 
 class Header(NamedTuple):
-    """A found header: where each known column stands, and what the file calls every column.
+    """A table's header: the index of each recognised column, and every column's heading.
 
-    `first` and `last` are its rows among those that are not blank; it may have several.
-    `blocks` has the merged heading above each column of a second row. `rivals` has all places of
-    each column that several headings fit; `places` then has only the likeliest.
+    `first` and `last` index its rows in `Sheet.rows`; it may have several. `twice` names
+    columns with two equally good headings. `blocks` has the merged heading above each
+    column of a second row. `rivals` has all indexes of each column that several headings
+    fit; `places` then has only the likeliest.
     """
 
     first: int
@@ -247,9 +257,9 @@ class Header(NamedTuple):
     called: Mapping[str, str] = {}
     """The usual heading of each column that was looked for."""
     printed: tuple[Mapping[int, str], ...] = ()
-    """The filled cells of each of its rows, which may stand again on every page."""
+    """The filled cells of each header row, to recognise a header repeated on every page."""
     declined: frozenset[int] = frozenset()
-    """The columns among which it was chosen already, so that none is asked about again."""
+    """Indexes of columns that an earlier choice covered, so that none is asked about again."""
 
     def heading(self, index: int) -> str:
         """Return the heading of a column; nothing if it has none."""
@@ -272,7 +282,7 @@ class Header(NamedTuple):
         return join_messages(" ", [both("cột", "column"), letters(index), name])
 
     def again(self, cells: Sequence[Cell]) -> Literal["same", "moved"] | None:
-        """Return whether a row is the header once more, and whether its columns have moved."""
+        """Return "same" if a row repeats the header, "moved" if reordered, or else None."""
         if _filled_cells(cells) in self.printed or (
             "max" in self.places and _is_column_numbering(self, cells)
         ):
@@ -289,7 +299,7 @@ class Header(NamedTuple):
         return "same" if all(is_in_place) else "moved"
 
     def with_place(self, column: str, index: int) -> Header:
-        """Return the header once it is decided where a column stands."""
+        """Return a copy in which `column` is at `index` and has no rivals."""
         return self._replace(
             places={name: n for name, n in self.places.items() if n != index} | {column: index},
             headings=[*self.headings, *[""] * (index + 1 - len(self.headings))],
@@ -299,7 +309,7 @@ class Header(NamedTuple):
         )
 
     def unknown(self) -> list[str]:
-        """Return the headings of columns that nobody asked for."""
+        """Return the headings that match no expected column."""
         known_places = set(self.places.values())
         return [h for n, h in enumerate(self.headings) if h and n not in known_places]
 
@@ -363,7 +373,11 @@ def show_header(sheet: Sheet, header: Header) -> None:
 def _likeliest_header(
     rows: Sequence[SheetRow], indexes: Iterable[int], lookup: _HeadingLookup, least: int = _HEADINGS
 ) -> Header | None:
-    """Return the first row without figures that has most known headings, and then most words."""
+    """Guess the header: the first row with most known headings, and then most filled cells.
+
+    It needs `least` filled cells. Unless `least` is 1, rows with numbers or stationery are
+    skipped.
+    """
     headers = []
     for index in indexes:
         texts = [*map(words, rows[index].cells or ())]
@@ -453,7 +467,7 @@ def find_header(
 def _header(
     first: int, headings: Sequence[str], lookup: Mapping[str, tuple[int, str]], last: int = 0
 ) -> Header:
-    """Return the known columns of a row, with all places of those that stand more than once."""
+    """Build a header from one row of headings; the best-ranked heading wins each column."""
     places: dict[str, int] = {}
     ranks: dict[str, int] = {}
     twice: list[str] = []

@@ -1,7 +1,8 @@
-"""Account for what a reader does not take (phần bỏ qua): files, sheets, columns and rows.
+"""Report the sheets, columns, rows and comments that an import does not read (phần bỏ qua).
 
-What could change a result is a question, so nothing is recorded until a person has said how to read
-it, or has waived it. A column `result` that says REFUSED is one. The rest is named in a remark.
+Anything that could change a result, such as a column `result` that says REFUSED, becomes a
+question. Nothing is recorded until a person says how to read it, or waives it (agrees to leave
+it out). The rest is only listed in a remark.
 """
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
@@ -40,14 +41,14 @@ from ledger.tables.headings import (
 from ledger.text.names import unit_named
 
 _MOST_QUOTED = 12
-"""So many rows are named with their words; further ones by number."""
+"""The most rows that a remark quotes; further ones are listed by number."""
 _LABEL_HEADING = re.compile(
     r"^(?:s?tt|so tt|ma|muc$|ngay|cong$|hang$)\b"
     r"|^(?:(?:row |line |record )?(?:id|no|nr)|row|line|rank|max(?:imum| points)?)$|phone"
     r"|\b(?:thu tu|toi da|(?:thang|khung) diem|diem chuan"
     r"|tong|t[iy] le|chenh lech|xep (?:hang|thu)|thu hang|dien thoai|s?dt|fax|nam sinh)\b"
 )
-"""Headings of figures that label a row, or follow from others."""
+"""Headings of numbers that are safe to ignore: identifiers, maxima, totals, ranks."""
 _RESULT = re.compile(
     r"x$|(?:co thi dua|(?:bang|giay) khen|huan chuong|tap the l(?:ao dong|d\w*)|ttld\w+|k?ht\w*nv"
     r"|(?:khong )?hoan thanh(?: tot| xuat sac)?(?: nhiem vu)?$)\b"
@@ -59,7 +60,7 @@ _STATUS_WORD = re.compile(
     r"|council|bonus|penalty|reprimand|reminder"
     r"|(?:da )?(?:thu hoi|huy(?: bo)?)|tu choi|khong (?:tang|duyet)|du thao)"
 )
-"""Words that say what became of a row, or whose it is."""
+"""Words that give a row's status, role or kind."""
 _OVERTURNED = re.compile(
     r"\b(?:refused|rejected|denied|declined|turned down|deferred|postponed|withdrawn|revoked"
     r"|cancell?ed|annulled|voided|by mistake|do not count|provisional"
@@ -74,7 +75,7 @@ _AMOUNT = re.compile(
 _STATUS_HEADING = re.compile(
     r"\b(?:result|status|state|outcome|verdict|valid|approved|withdrawn|revoked|cancell?ed|void)\b"
 )
-"""Headings under which any word may say so."""
+"""Headings of columns in which any word may be a status."""
 _FIGURES, _RESULTS = both("số liệu", "figures"), both("kết quả", "listed values")
 _DAYS, _UNITS = both("ngày tháng", "days"), both("tên đơn vị", "units")
 _CONTENT = both("nội dung", "values")
@@ -90,7 +91,7 @@ _ALIKE = 0.8
 
 
 def accepts(reader: Reader, text: str, dates: str | None = None) -> bool:
-    """Return whether a reader takes a cell, with this order of day and month or else with any."""
+    """Return whether `reader` can parse a text, in the date order `dates` or else in either."""
     for order in [dates] if dates else ["day", "month"]:
         try:
             reader(text, Answers(decimal=",", dates=order))
@@ -110,7 +111,7 @@ def is_misspelling(name: str, known_names: Iterable[str]) -> bool:
 
 
 def is_choice(column: Column) -> bool:
-    """Return whether a column's reader tells its values from other words."""
+    """Return whether a column accepts only certain values, rather than free text or any code."""
     return unwrap(column.reader) not in _FREE_TEXT_READERS and not accepts(
         column.reader, "anything"
     )
@@ -160,7 +161,7 @@ def _states_result(text: str, choices: Sequence[Reader]) -> bool:
 
 
 def _significant_content(sheet: Sheet, header: Header, index: int, layout: Layout) -> str | None:
-    """Return what an unread column holds; None if it cannot change a result."""
+    """Return the kind of content in an unread column; None if it cannot change a result."""
     cells = column_of(sheet, header, index)
     heading = plain(header.heading(index))
     below = zip(cells, sheet.rows[header.last + 1 :], strict=True)
@@ -195,7 +196,7 @@ def _significant_content(sheet: Sheet, header: Header, index: int, layout: Layou
 def _possible_meanings(
     sheet: Sheet, header: Header, index: int, layout: Layout, holds: str
 ) -> dict[str, str]:
-    """Return the columns that an unread one may be, each with the words of that answer."""
+    """Return the expected columns that an unread one could be, each with its answer's label."""
     values = {*column_of(sheet, header, index)} - {"", "-"}
     names = [
         name
@@ -235,7 +236,7 @@ def with_unread_asked(
     if reading.answers.is_second_reading:
         return header
     settled_columns = {*header.places.values(), *header.declined, *sheet.grid.ruled_columns}
-    # An error.
+    # Duplicate headings are reported as an error, so they need no question.
     settled_columns.update(index for name in header.twice for index in header.rivals.get(name, ()))
     width = width_of(sheet.rows[header.last :])
     if sheet.delimiter == ",":  # Further cells come from commas, and are errors of their rows.
@@ -272,7 +273,7 @@ def with_unread_asked(
 
 
 def ask_to_waive(reading: FileReading, fault: FileFault, readings: Mapping[str, str] = {}) -> str:
-    """Ask about the file, sheet or row at a place; return one of `readings`, or else NO."""
+    """Ask whether to read what `fault` points at; return a key of `readings`, or else NO."""
     place = join_messages(
         " ", [both(fault.place, fault.english_place), *filter(None, [fault.found])]
     )
@@ -363,7 +364,7 @@ def around_left_out(sheet: Sheet, header: Header) -> Iterator[str]:
 
 
 def rows_left_out(sheet: Sheet, rows: Sequence[SheetRow], reason: str) -> Iterator[str]:
-    """Yield the remark on rows that were not taken for one reason, if there are any."""
+    """Mark rows as skipped in the sheet's grid, and yield one remark on them if there are any."""
     for row in rows:
         sheet.grid.took(
             row.number, "total" if any(map(is_total, row.cells or ())) else "out", reason

@@ -24,12 +24,12 @@ NONE_OF_SEASON = both(
     "không có bảng nào của năm thi đua này", "The file has no table for this season."
 )
 AS_WRITTEN = ("note", "number", "measured")
-"""Columns in which nothing means «as above»."""
+"""Columns in which a ditto mark («-nt-») is kept as written, not read as the cell above."""
 
 _SHARED = (
     "unit", "units", "cluster", "level", "award", "title", "year", "document", "by", "reprimand",
 )  # fmt: skip
-"""Columns in which a merged cell speaks for each of its rows. Merged points are not repeated."""
+"""Columns in which a merged cell applies to each of its rows. Merged points are not repeated."""
 _DOCUMENTS = ("document", "decision", "printed", "reprimand")
 """Columns with the numbers of documents."""
 _MONTH = r"(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|thg ?\d\d?)"
@@ -47,10 +47,11 @@ def meant_rows(
     code_columns: Container[str] = (),
     choice_columns: Iterable[str] = (),
 ) -> Sheet | None:
-    """Return a sheet without the rows that a person ruled out; None if the whole table is.
+    """Return a sheet without the rows that a person excluded; None if the whole table is excluded.
 
-    `years` are those of the season, if they are known. In `code_columns`, «NT» is a code.
-    `choice_columns` hold days or listed values, which a merged cell states for each row.
+    Merged cells and ditto marks are filled in. `years` are those of the season, if they are
+    known. In `code_columns`, «NT» is a code and not a ditto mark. `choice_columns` hold
+    days or listed values, for which a merged cell applies to each row.
     """
     head = sheet.rows[: header.last + 1]
     rows = with_merged(sheet, header, {*map(header.places.get, (*_SHARED, *choice_columns))})
@@ -113,7 +114,7 @@ def _check_document_numbers(
 def with_merged(
     sheet: Sheet, header: Header, shared_columns: Container[int | None]
 ) -> Sequence[SheetRow]:
-    """Return the rows below a header, each with what is merged down over it in some columns."""
+    """Return the rows below a header, copying merged cells down in `shared_columns`."""
     rows = sheet.rows[header.last + 1 :]
     merges = [merge for merge in sheet.marks.merged if merge[0] in shared_columns]
     if not merges:
@@ -135,7 +136,7 @@ def _with_dittos(
     rows: Sequence[SheetRow],
     code_columns: Container[str],
 ) -> Iterator[SheetRow]:
-    """Yield the rows with the last filled cell of its column in the place of each «-nt-»."""
+    """Yield the rows with each ditto mark («-nt-») replaced by the last filled cell above it."""
     if not any(map(is_ditto, texts_in(rows))):
         yield from rows
         return

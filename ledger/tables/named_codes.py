@@ -1,4 +1,4 @@
-"""Take the name of a unit or a cluster where a table expects its code, as people write it."""
+"""Let columns of codes also accept the name of a unit or cluster, as people often write it."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -12,7 +12,10 @@ from ledger.text.names import suggestion, unit_named
 
 
 def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) -> Layout:
-    """Return a layout in which some columns also take a name that only one code has."""
+    """Return a layout in which some code columns also accept an unambiguous name.
+
+    `by_name` maps each such column to its names by code.
+    """
 
     def reader(names: Mapping[str, str]) -> Reader:
         @wraps(a_code)

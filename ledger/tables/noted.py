@@ -1,7 +1,8 @@
-"""Give a file back as a workbook with its faults as notes (ghi chú) on the cells.
+"""Return an uploaded file as a workbook with its errors as comments (ghi chú) on the cells.
 
-A copy only adds. An .xlsx is copied if openpyxl keeps all of it, and a text file becomes an .xlsx
-with the same cells. The faults of any other file are listed in a workbook of their own.
+The copy must lose nothing. An .xlsx is copied if openpyxl preserves all of it, and a text file
+becomes an .xlsx with the same cells. For any other file, the errors (faults) are listed in a
+separate workbook.
 """
 
 import io
@@ -36,14 +37,14 @@ _KEPT_PARTS = re.compile(
     r".*(/|\.rels)|\[Content_Types\]\.xml|docProps/.*"
     r"|xl/(workbook|styles|sharedStrings|calcChain|theme/theme1|(worksheets|tables)/\w+)\.xml"
 )
-"""Not notes, drawings or macros: openpyxl drops these, or their formats."""
+"""The zip members that openpyxl preserves. It drops or reformats notes, drawings and macros."""
 _COMPARED_PARTS = re.compile(r"xl/(workbook|sharedStrings|(worksheets|tables)/\w+)\.xml")
 _ELEMENT = re.compile(rb"<(?:\w+:)?(\w+)(?![\w:]| ?/>)")
 _FRAGILE = re.compile(
     rb"<(?:\w+:)?(?:(?:Company|Manager|HyperlinkBase)>[^<]+"
     rb"|(?:odd|even|first)(?:Header|Footer)[^<>/]*>[^<]*(?:\n|&#10;|&#x[aA];|_x000[aA]_)[^<]*)"
 )
-"""Properties of the office, and print headers of several lines."""
+"""What openpyxl may lose: properties such as Company, and print headers of several lines."""
 _NO_CONTENT = frozenset({
     b"sst", b"si", b"is", b"v", b"phoneticPr", b"fileVersion", b"AlternateContent", b"Choice",
     b"absPath", b"revisionPtr", b"extLst", b"ext", b"calcFeatures", b"feature", b"extCalcPr",
@@ -56,7 +57,7 @@ _FORMULA = re.compile(r'<c r="(\w+)"( s="\d+")?[^>]*>(<f[^>]*/>|<f[^>]*>[^<]*</f
 """A formula as openpyxl writes it: always without its value."""
 _FULL_CALCULATION = re.compile(rb"fullCalcOnLoad=.[1t]")
 _SPLIT = "dấu ngăn cột"
-"""Stands in the fault of a line of text whose cells cannot be told apart."""
+"""Words that identify the error message for a line that cannot be split into cells."""
 
 
 class NotedFile(NamedTuple):
@@ -68,10 +69,10 @@ class NotedFile(NamedTuple):
 
 
 def with_notes(file: str, raw: bytes, faults: Iterable[FileFault]) -> NotedFile:
-    """Return a file with a note on each cell with a fault; their list, if it would lose anything.
+    """Return a copy of a file with its faults as comments, or only their list if a copy is lossy.
 
-    Faults of a whole row stand in its first cell, and those of the whole file in the first of all.
-    UnreadableFile: nothing in the file can be read, so there are no cells to put notes on.
+    A fault of a whole row goes on its first cell, and one of the whole file on A1. Raises
+    UnreadableFile if nothing in the file can be read, so there are no cells to comment on.
     """
     faults = tuple(faults)
     with warnings.catch_warnings():
@@ -82,6 +83,7 @@ def with_notes(file: str, raw: bytes, faults: Iterable[FileFault]) -> NotedFile:
 
 
 def _annotated_copy(file: str, raw: bytes, faults: Sequence[FileFault]) -> bytes | None:
+    """Return an .xlsx copy with the faults as comments; None if it would lose any content."""
     is_text = not raw.startswith(WORKBOOKS)
     book = (
         _workbook_from_text(file, raw, {f.line for f in faults if _SPLIT in f.says})
@@ -149,7 +151,7 @@ def _fault_list_workbook(file: str, faults: Sequence[FileFault]) -> bytes:
 
 
 def _load_if_lossless(raw: bytes) -> Any:  # noqa: ANN401 — openpyxl has no types
-    """Return an .xlsx as it is; None for other formats, Strict OOXML, unkept parts, large ones."""
+    """Load an .xlsx with openpyxl; None if it is large, unsupported or would lose content."""
     if len(raw) > KEPT_UP_TO or not raw.startswith(ZIP):
         return None
     with ZipFile(io.BytesIO(raw)) as package:
@@ -202,7 +204,7 @@ def _workbook_from_text(file: str, raw: bytes, unsplit_lines: Container[int]) ->
         width = width_of(sheet.rows)
         for row in sheet.rows:
             cells = row.cells
-            # Errors, until somebody types the row again.
+            # Fill the row with #N/A, so that it stays an error until somebody retypes it.
             if cells is None or row.number in unsplit_lines:
                 cells = [*["#N/A"] * width, sheet.delimiter.join(map(str, cells or ()))]
             for column, value in enumerate(cells):

@@ -34,10 +34,10 @@ _CITES = re.compile(r"(?:can cu|theo|xet|noi nhan)\b|.*\b(?:tien thuong|trich tu
 
 
 class Occasion(NamedTuple):
-    """What a paper says that a row is rewarded for."""
+    """The reason that a decision gives for the award in one row."""
 
     cause: str = ""
-    """The words that speak of something else than the whole year."""
+    """The text that suggests a campaign or special occasion; empty if there is none."""
     names_year: bool = False
 
 
@@ -57,7 +57,7 @@ def occasion(cells: Sequence[str], above: Sequence[str], paper: Sequence[str]) -
 def _occasion_in_lines(above: tuple[str, ...], paper: tuple[str, ...]) -> Occasion:
     subject = [line for line in paper if _STATES.match(plain(line))]
     articles = [n for n in paper if _GIVES.search(plain(n)) and not _CITES.match(plain(n))]
-    # Another article may be a campaign's, so the row's own has the last word.
+    # Another article may be a campaign's, so skip articles if the row's own lines name a year.
     lines = [*above, *subject, *(() if _names_year(above) else articles)]
     return Occasion(next(filter(_gives_cause, lines), ""), _names_year(lines))
 
@@ -67,6 +67,7 @@ def _names_year(lines: Iterable[str]) -> bool:
 
 
 def _gives_cause(line: str) -> bool:
+    """Return whether a line names a special occasion, or a merit in unusual words."""
     text = _DAY.sub("", plain(line.replace("(", " ").replace(")", " ")))
     merit = _MERIT.search(_YEAR.split(text)[0])
     is_special = merit and _USUAL.sub("", _WHOSE.sub("", merit[0])).strip()

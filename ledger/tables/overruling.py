@@ -24,7 +24,7 @@ _PLACE = re.compile(r"([A-Z]{0,2})([0-9]{0,7})")
 
 
 def apply_rulings(sheets: Sheets, answers: Answers) -> Sheets:
-    """Return the sheets with their grids and corrected cells; the preview gets them as they are."""
+    """Return the sheets with grids and corrected cells; store the originals in the preview."""
     if answers.preview is None:
         return sheets
     new_sheets = []
@@ -45,6 +45,7 @@ def apply_rulings(sheets: Sheets, answers: Answers) -> Sheets:
 
 
 def _add_ruling(grid: SheetGrid, place: str, value: str) -> None:
+    """Store a ruling on a column (`D`), row (`11`) or cell (`D11`); ignore a malformed one."""
     column, row = match.groups() if (match := _PLACE.fullmatch(place)) else ("", "")
     index = reduce(lambda n, letter: 26 * n + ord(letter) - ord("A") + 1, column, 0) - 1
     if column and row:
@@ -82,7 +83,7 @@ def not_followed(preview: Preview) -> Iterator[FileFault]:
 
 
 def rulings_said(preview: Preview) -> list[str]:
-    """Return in Vietnamese each thing that was overruled, with its file and sheet.
+    """Describe each ruling in Vietnamese, with its file and sheet.
 
     This is recorded, so it has no person's data (ADR 14). A row is named by its number, and a cell
     is quoted only if it is read, in a column that is not meant for persons.
@@ -116,7 +117,7 @@ def _describe_rulings(sheet: Sheet) -> Iterator[str]:
 
 
 def _describe_change(grid: SheetGrid, row: int, column: int, *texts: str) -> str:
-    """Return what a cell said and what it says now, as far as that may be recorded."""
+    """Describe a cell's correction from its old and new text, omitting personal data."""
     meaning = grid.meanings.get(column)
     if meaning in grid.personal:
         return f"đã sửa ở cột «{meaning}»"

@@ -1,4 +1,9 @@
-"""Read what a paper says around its table (phần đầu văn bản): whose it is, and of which day."""
+"""Read a document's title, issuer, number and date from the text around its table.
+
+That text is the "head" (phần đầu văn bản) of a "paper", an official document. A "body" is an
+organisation, the "owner" is the unit that the table is about, and a "dateline" is a line such
+as «Hà Nội, ngày 5 tháng 12 năm 2024».
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
@@ -31,7 +36,7 @@ _NUMBER = re.compile(
     r"(?:(?:[^a-z]* )?S[ốỐ] ?: ?|(?:(?:[^a-z]* )?Số|SỐ) (?=\d+\w? ?[/-] ?(?:\d{4}/)?[A-ZĐ]{2}))"
     r"(\d+\w? ?[/-] ?\w[\w/&-]*).*"
 )
-"""Without a colon it needs a symbol, which «Số 12/3 đường Mẫu» lacks."""
+"""A document number. Without a colon it needs letters such as QĐ, to exclude street addresses."""
 _PAPERS = {
     "QĐ": "Quyết định", "BB": "Biên bản", "BC": "Báo cáo", "HD": "Hướng dẫn", "KH": "Kế hoạch",
     "TB": "Thông báo", "TTR": "Tờ trình", "NQ": "Nghị quyết", "BTH": "Bảng tổng hợp",
@@ -44,7 +49,7 @@ _DATELINE = re.compile(
 _ATTACHED = re.compile(
     r"(?i).*\bkèm theo (?!(?:\w+ ){0,2}(?:tiền|này)\b|(?:\w+ )?thưởng)(\D+\d[^()]*)\)?\.?"
 )
-"""A prize (kèm theo tiền thưởng) is no paper, and «Quyết định này» is no other one."""
+"""«Attached to <document>». Excludes prize money (tiền thưởng) and «this decision» (… này)."""
 _NAMES_BELOW = re.compile(
     r"(?:ten )?(?:don vi|tap the|to chuc|chi bo|dang bo)(?: co so| dang| ca nhan| chi bo| dang bo)*"
 )
@@ -56,7 +61,7 @@ _SIGNER = re.compile(
 _DRAFT = re.compile(
     r"(?i)(?:(?!căn cứ|theo |xét |điều \d|- )(?!.*[.;]$).*\b|\W*)(dự (?:thảo|kiến))\b.*"
 )
-"""In a title or a label, not in a sentence."""
+"""The word for «draft» or «tentative» in a title or a label, but not in a sentence."""
 _SIDE_BY_SIDE = 2
 """A letterhead has two columns; so have the signatures."""
 
@@ -69,7 +74,7 @@ class TableHead(NamedTuple):
     years: Sequence[int]
     """The year that it is about; two for a school year."""
     day: date | None
-    """That of its own dateline, above or below the table; never that of `document`."""
+    """The date in its own dateline, above or below the table; never that of `document`."""
     document: str
     """What it is attached to, such as «Quyết định số 15/QĐ-UBND ngày 20/01/2026»."""
     issuer: str
@@ -77,7 +82,7 @@ class TableHead(NamedTuple):
 
     @property
     def paper(self) -> str:
-        """Return its own kind, number and day as one cites them; empty without «Số …»."""
+        """Return a citation of this document (kind, number, date); "" if it has no number."""
         if not (number := _first_match(_NUMBER, self.lines).replace(" ", "")):
             return ""
         kinds = (_PAPERS[part] for part in re.split("[/-]", number.upper()) if part in _PAPERS)
@@ -86,27 +91,31 @@ class TableHead(NamedTuple):
 
     @property
     def sent_as(self) -> tuple[str, date | None]:
-        """Return its paper and day, or else those of the report to which it is attached.
+        """Return this document's citation and date, or else those of its covering report.
 
-        Any other paper to which it is attached has more likely issued the blank form.
+        Any other kind of document to which it is attached has more likely issued the blank
+        form.
         """
         if self.paper or self.day or not self.document.casefold().startswith("báo cáo"):
             return self.paper, self.day
         return self.document.partition(" của ")[0], printed_day(self.document)
 
     def named(self, names: Mapping[str, str]) -> str | None:
-        """Return the code of the only unit or cluster among some that it names exactly."""
+        """Return the code of the only one of `names` that the head names exactly, or None."""
         return unit_in_head(self.lines, "", names)
 
     def says_more(self, names: Mapping[str, str]) -> bool:
-        """Return whether its owner has a name only as a part, as «Công đoàn phường Mẫu» does."""
+        """Return whether the owner's name merely contains one of `names`.
+
+        «Công đoàn phường Mẫu» is the trade union of the ward «phường Mẫu», not the ward.
+        """
         owner = _first_match(_OWNER, self.lines[::-1]) or self.issuer
         parts = (owner, *re.split(r"(?i)[,;]| [-–] | (?:quận|huyện|thành phố|tỉnh) ", owner))
         is_whole = any(unit_named(part, names, keep_brackets=True) for part in parts)
         return not is_whole and bool(unit_in_head([owner], "", names))
 
     def owner(self, names: Mapping[str, str]) -> str:
-        """Return the words that seem to name its unit, to ask about where `named` finds none."""
+        """Return the text that most likely names the unit, to ask about if `named` fails."""
         namesakes, lines = Namesakes(names), self.lines[::-1]
         parent = _first_match(_ISSUER, self.lines)
         bodies = (line for line in lines if is_collective(line) and line != parent)
@@ -115,7 +124,7 @@ class TableHead(NamedTuple):
 
 
 def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
-    """Return what stands above a header; without one, above the first row that is a table's."""
+    """Parse the text above `header`; without a header, the text above the first table-like row."""
     top, end = sheet.rows[:LOOKED_AT], sheet.rows[:-LOOKED_AT:-1]
     # A title that reads like a heading, as «Thành tích năm 2024», is a header's first row.
     if header and header.first < header.last and len(_texts([top[header.first]])) == 1:
@@ -220,6 +229,6 @@ def years_in(title: str, *, bare: bool = False) -> list[list[int]]:
 
 
 def other_year(spans: Sequence[Sequence[int]], years: Sequence[int]) -> str:
-    """Return the first of some named years if none of them is the season's; otherwise nothing."""
+    """Return the first of `spans` as text if none is within the season's `years`; otherwise ""."""
     is_other = spans and not any({*span} <= {*years} for span in spans)
     return "-".join(map(str, spans[0])) if is_other else ""

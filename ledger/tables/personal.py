@@ -16,7 +16,7 @@ _CONTACT = re.compile(r"\S@\S|(?<![\d/.,-])(?:0|\+84)(?:[ .]?\d){9,10}\b")
 _ADDRESSED = re.compile(rf"\b(?:{_ADDRESS})\W+(?=(\w))", re.IGNORECASE)
 _NAMED = re.compile(rf"\b(?:{_FAMILY}|thị) (?=(\w))", re.IGNORECASE)
 _ASIDE = re.compile(r"[(,:;]| [-–] ")
-"""Ends a body's own name, which may honour a person."""
+"""Punctuation that ends an organisation's name; that name itself may honour a person."""
 
 
 def looks_personal(text: str) -> bool:

@@ -1,7 +1,9 @@
-"""Read the list that goes with a proposal (danh sách đề nghị khen thưởng): who, which award, votes.
+"""Read a list of award proposals (danh sách đề nghị khen thưởng): nominee, award and votes.
 
-Collectives are read by name. Persons are outside this ledger; they are listed as left out.
-Every other row is a heading, an error, or named as passed over.
+Collectives (organisations) are matched to units by name. Persons are outside this ledger; they
+are listed as left out. Every other row is a heading, an error, or reported as skipped. The
+award, whose code is called a `level`, may come from a column, a heading between the rows, or
+the text of the document (the "paper") above the table.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -111,11 +113,15 @@ class ProposalList:
     faults: list[FileFault] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
     occasions: dict[Proposal, Occasion] = field(default_factory=dict)
-    """What the paper says that each is for."""
+    """The reason that the document gives for each proposal."""
 
 
 def settle_awards(table: TableReading) -> None:
-    """Keep «Danh hiệu» beside «Hình thức khen thưởng»; among other columns of awards, ask."""
+    """Decide which column of each sheet holds the award, asking a person if it is unclear.
+
+    «Danh hiệu» (title) and «Hình thức khen thưởng» (form of award) are both kept. A sheet
+    is dropped if it names no award, or while its question is open.
+    """
     parts = []
     for part in table.parts:
         header, rivals = part.header, part.header.rivals.get("award", ())
@@ -186,7 +192,7 @@ def name_prose_grants(
     units: Mapping[str, str],
     awards: Mapping[str, str],
 ) -> None:
-    """Remark on each sentence that grants a unit what no row does; only rows are recorded."""
+    """Remark on each award that a sentence grants but no row lists; only rows are recorded."""
     listed_awards = {(proposal.unit, proposal.level) for proposal in proposal_list.proposals}
     sheets = (s for s in table.sheets.visible if not s.marks.listed)  # those have their own check
     cells = (c for sheet in sheets for row in sheet.rows for c in row.cells or ())
@@ -248,7 +254,7 @@ def _tables(part: SheetLayout) -> Iterator[SheetLayout]:
 
 @dataclass(slots=True)
 class _List:
-    """One table of a list; headings between its rows name the award, or begin the persons."""
+    """Reads one table row by row; headings between rows name the award, or begin the persons."""
 
     table: TableReading
     units: Mapping[str, str]
@@ -259,7 +265,7 @@ class _List:
     of_paper: str
     """The award of all rows for which the table names none, until a heading names another."""
     section: str = ""
-    """«tap the» or «ca nhan», if a heading has said so."""
+    """«tap the» (collectives) or «ca nhan» (persons), if a heading has said so."""
     award_above: str = ""
 
     def read(self, row: RowReading) -> None:
@@ -284,7 +290,7 @@ class _List:
             self._read_heading(row, name or " ".join(texts))
 
     def _is_listed(self, row: RowReading, name: str) -> bool:
-        """Return whether a row without an award is somebody's, and no heading."""
+        """Return whether a row without an award is a nominee rather than a heading."""
         if unit_named(name, self.units):
             return True
         if _SECTION.match(plain(name)) or self._names_award(name):
@@ -355,7 +361,7 @@ class _List:
             self.result.proposals += (Proposal(unit, level, *votes, row.number) for level in levels)
 
     def _level(self, row: RowReading, award: str) -> str | None:
-        """Return the award that some words mean; if they say more than its name, a person does."""
+        """Return the code of the award in a text, or None; ask if the match is only partial."""
         level = award_named(award, self.award_above, self.awards)
         if level is None:
             return self._chosen_level(row, award)
@@ -378,7 +384,7 @@ class _List:
         return level if answer == level else None
 
     def _chosen_level(self, row: RowReading, award: str) -> str | None:
-        """Ask what unclear words mean, once for all their rows. A blank cell is an error."""
+        """Ask which award a text means, once for all its rows. A blank cell is an error."""
         says = "không rõ là hình thức khen thưởng nào"
         fault = row.at("award", says, ", ".join(self.awards.values()))
         if "award" in row.part.places and (not award or _DENIED.search(plain(award))):
@@ -445,7 +451,10 @@ def award_named(award: str, above: str = "", awards: Mapping[str, str] = AWARDS)
 
 
 def says_more(wording: str, name: str) -> bool:
-    """Return whether words may name another body's award. A committee's own place is no such word.
+    """Return whether `wording` has words beyond `name` that suggest another issuer's award.
+
+    The name of a People's Committee (UBND) does not count, unless `name` has another
+    issuer.
 
     >>> [says_more(f"Giấy khen của {by}", "Giấy khen") for by in ("Quận ủy", "UBND quận Mẫu")]
     [True, False]

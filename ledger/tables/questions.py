@@ -1,7 +1,7 @@
-"""Ask what a file leaves open (câu hỏi): `1.000` can be one or one thousand.
+"""Define the questions (câu hỏi) about an ambiguous file: `1.000` can be one or one thousand.
 
-Nobody guesses. A page asks with these words and reads the file again with the answers. The command
-refuses the file and names the option that decides.
+The reader never guesses. A page shows the question and reads the file again with the answer. A
+command refuses the file and names the option that answers it.
 """
 
 from collections.abc import Sequence
@@ -33,7 +33,7 @@ class FileQuestion(NamedTuple):
 
 
 class RowTick(NamedTuple):
-    """One thing that a name may get; `code` stands for both in the answer, as `2b` does."""
+    """One option for a name, such as an award; `code` identifies both, as in `2b`."""
 
     code: str
     says: str
@@ -41,7 +41,7 @@ class RowTick(NamedTuple):
 
 
 class NameChoice(NamedTuple):
-    """A name with what it may get. `key` is that of its edit, and empty for a known unit."""
+    """A name with its options. `key` is the answer key for editing it; empty for a known unit."""
 
     number: int
     name: str

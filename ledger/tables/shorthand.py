@@ -37,7 +37,7 @@ def is_none(text: str) -> bool:
 
 
 def several(text: str, begins: str, always: str = ";") -> list[str]:
-    r"""Return the things in a cell. Commas, «và» and line breaks part them only where one `begins`.
+    r"""Split a cell into items. Commas, «và» and line breaks split only before a `begins` match.
 
     >>> several("- Bằng khen của Bộ Văn hóa,\nThể thao và Du lịch\n- Giấy khen", AWARD_BEGINS)
     ['Bằng khen của Bộ Văn hóa, Thể thao và Du lịch', 'Giấy khen']

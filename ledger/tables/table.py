@@ -1,10 +1,13 @@
-"""Read the rows of a table (bảng) that is found by its headings, and collect all errors.
+"""Find a table (bảng) in a file by its headings, read its rows, and collect all errors.
 
-    columns -> `TableReading.find` -> a `SheetLayout` for each sheet -> `walk` -> `RowReading.value`
+`find_table` reads every cell into a `FileTable`. It keeps a row that has an error and notes the
+unreadable cells, so that later checks report no error twice. An importer that fills a form
+instead calls `TableReading.find`, `walk` and `RowReading.value`, and reads only the cells that
+it needs, so a signature is no error.
 
-A kind that fills a form reads only the cells that it needs, so a signature is no error.
-`find_table` reads all cells into a `FileTable`. That keeps a row with an error, and notes its
-unreadable cells, so that later checks report no error twice.
+A "fault" is an error or an unanswered question; a "remark" is a note that blocks nothing. A
+"part" is the table on one sheet, and `places` maps column names to indexes. A row is "ruled" if
+a person set its role by hand, and "meant" unless they excluded it.
 """
 
 from collections import Counter
@@ -95,11 +98,11 @@ _SWAPPED = "dao"
 _NO_HEADER = Header(0, 0, {}, ())
 _DAY = re.compile(r"[0-9]+[-/.][0-9]+[-/.][0-9]+")
 _NONE: frozenset[str] = frozenset()
-"""One set for all sound rows: a new empty one takes more memory than the rest of a row."""
+"""Shared by all rows without errors: a new empty set takes more memory than the rest of a row."""
 
 
 class FileColumn(NamedTuple):
-    """A column of the file: its place, its words, and what it was taken for, if anything."""
+    """A column of the file: its index, its heading, and the expected column it matched, if any."""
 
     at: int
     says: str
@@ -116,7 +119,7 @@ class SheetLayout:
     """The last row of the header among those that are not blank."""
     header: Header = _NO_HEADER
     stated: Mapping[str, str] = field(default_factory=dict)
-    """What the paper's head says for every row, in columns that the table lacks."""
+    """Values stated above the table that apply to every row, by the name of a missing column."""
 
     @classmethod
     def of(cls, sheet: Sheet, header: Header, written: Sheet | None = None) -> SheetLayout:
@@ -165,11 +168,11 @@ class RowReading(NamedTuple):
 
     @property
     def ruled(self) -> str | None:
-        """What a person has said that the row is."""
+        """The role that a person assigned to the row (see `ROW_ROLES`), or None."""
         return self.part.sheet.grid.ruled_rows.get(self.number)
 
     def took(self, role: str, note: str = "") -> None:
-        """Note for the preview what the row was taken for."""
+        """Store, for the preview, the role in which the row was read."""
         self.part.sheet.grid.took(self.number, role, note)
 
     def records(self, column: str, value: object) -> None:
@@ -271,14 +274,14 @@ def read_sheets(
     meanings: Mapping[str, str],
     years: Sequence[int] = (),
 ) -> TableReading:
-    """Return the tables of a file as `TableReading.find` leaves them, with no row read yet."""
+    """Find a file's tables with `TableReading.find`, without reading any row yet."""
     reading = TableReading(Layout(sheets.file, tuple(columns)), sheets.file, answers)
     reading.find(sheets, meanings, years)
     return reading
 
 
 def ask_for_missing(table: TableReading) -> None:
-    """Ask which columns are those that a table lacks."""
+    """Ask a person to identify the required columns whose headings were not recognised."""
     is_above = any(c.above and table.missing == (c.name,) for c in table.columns)
     required_names = set() if is_above else {*table.missing}
     parts = [
@@ -340,7 +343,7 @@ class TableReading:
     """A file that is being read: its tables, and the rows, errors and remarks so far."""
 
     sheets: Sheets
-    """Only the rows that are meant. A heading that a person explained is now the usual one."""
+    """The sheets without excluded rows, and with standard headings for those a person mapped."""
     parts: tuple[SheetLayout, ...] = ()
     missing: tuple[str, ...] = ()
     """Needed columns that no sheet has; `parts` are then the tables that come closest."""
@@ -385,10 +388,10 @@ class TableReading:
         *,
         guess: bool = True,
     ) -> None:
-        """Find the visible sheets that have the needed columns.
+        """Find the visible sheets that have the required columns, and store them in `parts`.
 
-        `meanings` says for plain headings which columns they mean; that counts before the usual
-        ones. A title with a year outside the season's `years` is a question.
+        `meanings` maps normalised headings to column names, and takes precedence over the usual
+        headings. A title with a year outside the season's `years` is a question.
         """
         usual = {c.name: c.called for c in self.columns}
         headings_by_column = {c.name: (c.name, *c.headings) for c in self.columns}
@@ -501,7 +504,7 @@ class TableReading:
                 yield row
 
     def rows(self, part: SheetLayout) -> Iterator[RowReading]:
-        """Yield the usable rows, for kinds in which no row depends on the one before it."""
+        """Yield the usable rows, for importers in which no row depends on the one before it."""
         return filter(RowReading.is_usable, self.walk(part, is_note=RowReading.is_signing))
 
     def read(self, sheet: Sheet, header: Header) -> None:
@@ -625,7 +628,7 @@ class TableReading:
         return is_total(cells[required_columns[0]])
 
     def row(self, line: int, given: Iterable[tuple[Column, Cell]], part: TablePart) -> FileRow:
-        """Return a row of cells by column; their errors are added."""
+        """Parse (column, cell) pairs into a row, adding any errors to `faults`."""
         values: dict[str, Any] = {}
         broken: list[str] = []
         times: tuple[tuple[str, time], ...] = ()
@@ -697,6 +700,7 @@ class TableReading:
                 "dung": both(f"{shown_day}, không bị đảo{scope_note}", f"it means {cell}"),
             }
             self._swaps[key] = choose(self, fault, f"Ô ghi {shown_day} là ngày nào?", options)
+        # Swapped, still unanswered (None), or else confirmed as it is.
         return {_SWAPPED: swap_day_and_month(cell), None: None}.get(self._swaps[key], cell)
 
     def _value(self, column: Column, cell: Cell) -> object:
@@ -733,11 +737,12 @@ class TableReading:
         self.add(row.at(column, says, accepts))
 
     def _refuse(self, row: RowReading, says: str) -> None:
+        """Add an error for a whole row, and keep the row with every cell marked unreadable."""
         self.fault(row, "", says)
         self.taken.append(FileRow(row.number, {}, self._every, row.part.placed))
 
     def unread(self, row: RowReading, column: str, bad: BadCell) -> None:
-        """Add the error of a cell that a kind has read itself."""
+        """Add the error of a cell that an importer parsed by itself."""
         self._add_bad(bad, row.part.placed, row.number, column, row.text(column))
 
     def _add_bad(
@@ -858,7 +863,7 @@ def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
 
 
 def split_by_comma(sheet: Sheet, header: Header, row: SheetRow) -> str | None:
-    """Return the error of a line of text that a comma in a cell has made longer than the header."""
+    """Return an error message if an unquoted comma made a CSV line longer than the header."""
     width = len(header.headings)
     if sheet.delimiter != "," or not any(map(words, (row.cells or ())[width:])):
         return None
@@ -868,7 +873,7 @@ def split_by_comma(sheet: Sheet, header: Header, row: SheetRow) -> str | None:
 def _misalignment_error(
     cells: Sequence[Cell], width: int, delimiter: str, *, uniform: bool
 ) -> str | None:
-    """Return why the cells of a line cannot be told apart, although their number differs.
+    """Return an error message if a line's cells may be in the wrong columns; otherwise None.
 
     Programs leave out blank cells at the end of a line, or add a mark there to every line. A comma
     within a cell also changes their number: then cells would move into other columns.

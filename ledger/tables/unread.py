@@ -1,6 +1,6 @@
 """Find what a file holds beside what was read from it (phần chưa đọc).
 
-A kept file can be opened by every reader of the ledger, and is never deleted. Nobody has checked
+A stored file can be opened by every reader of the ledger, and is never deleted. Nobody has checked
 the columns and sheets that were not read, and they often hold names, telephones and addresses.
 """
 
@@ -35,7 +35,7 @@ def unread_parts(preview: Preview) -> list[str]:
 
 
 def has_table_of_contacts(sheet: Sheet) -> bool:
-    """Return whether a row that is wider than a letter's head has a contact, or heads addresses."""
+    """Return whether a row of three or more cells has a phone, e-mail or address heading."""
     rows = ([*filter(None, map(words, row.cells or ()))] for row in sheet.rows)
     cells = (cell for row in rows if len(row) > _LETTERHEAD_COLUMNS for cell in row)
     return any(_CONTACT.search(cell) or plain(cell).startswith("dia chi") for cell in cells)

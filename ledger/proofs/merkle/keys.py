@@ -60,7 +60,7 @@ class VerifierKey:
 
     @classmethod
     def parse(cls, text: str, place: str = "khóa công khai") -> Self:
-        """Return the key in a line. MalformedText, also if the id is not that of this key."""
+        """Parse a key line. Raises MalformedText if it is invalid or has a wrong key id."""
         name, claimed_id, algorithm, public = _parse_key_line(text, place)
         if key_id(name, algorithm, public) != claimed_id:
             raise MalformedText(place, f"mã khóa {claimed_id.hex()} không phải của khóa này")
@@ -103,7 +103,7 @@ class SignerKey:
         return _PRIVATE + _key_line(self.name, self.key_id, self.algorithm, self.seed)
 
     def verifier(self, public: bytes) -> VerifierKey:
-        """Return the public key. NoteError: the id does not match name and public key."""
+        """Return the public key. Raises NoteError if the id does not match name and key."""
         verifier_key = VerifierKey.of(self.name, self.algorithm, public)
         if verifier_key.key_id != self.key_id:
             raise NoteError(f"khóa bí mật của {self.name}: mã khóa không phải của khóa này")
@@ -111,9 +111,10 @@ class SignerKey:
 
 
 def other_key(text: str, place: str = "khóa công khai") -> str | None:
-    """Return the name of a valid key whose signatures cannot be verified here.
+    """Return a description of a well-formed key whose signature type is not supported here.
 
-    None: its type is supported, or it is no key. MalformedText: an ML-DSA-44 key with a wrong id.
+    Return None if its type is supported or the text is not a key. Raises MalformedText for
+    an ML-DSA-44 key with a wrong length or id.
     """
     try:
         name, claimed_id, data = _split_key_line(text, place)

@@ -80,7 +80,7 @@ class Note:
     def parse(cls, data: bytes | str, first: int = 1) -> Self:
         """Return the note in a file; `first` is the number of its first line.
 
-        `bytes()` returns `data` again. MalformedText: no blank line, no signature, more than
+        `bytes()` returns `data` again. Raises MalformedText for no blank line, no signature, over
         `SIGNATURES`, or a malformed line.
         """
         lines = lines_of(data, "ghi chú có chữ ký", first)
@@ -114,7 +114,7 @@ class Note:
 def sign(text: str, key: SignerKey, sign_fn: Sign, at: int | None = None) -> SignatureLine:
     """Return the signature of a text; only a cosigning key needs the time (POSIX seconds).
 
-    MalformedText: no note can contain this text.
+    Raises MalformedText if no note can contain this text.
     """
     lines_of(text, "văn bản cần ký")
     if (at is None) == (key.algorithm == COSIGNATURE):
@@ -138,7 +138,8 @@ def signed_with(text: str, line: SignatureLine, key: VerifierKey, verify: Verify
 def open_note(note: Note, keys: Iterable[VerifierKey], verify: Verify) -> tuple[SignatureLine, ...]:
     """Return the signatures made by known keys, in the note's order; unknown ones are ignored.
 
-    NoteError: a known key's signature is invalid, one key signed twice, or no known key signed.
+    Raises NoteError if a known key's signature is invalid, one key signed twice, or no
+    known key signed.
     """
     trusted_keys: dict[tuple[str, bytes], VerifierKey] = {}
     for key in keys:

@@ -67,7 +67,7 @@ class Policy:
 
     @classmethod
     def parse(cls, data: bytes | str) -> Self:
-        """Return the policy in a file. MalformedText: anything that tlog-policy does not allow."""
+        """Parse a policy file. Raises MalformedText for anything that tlog-policy forbids."""
         attributes = vars(_Reading.of(data))
         return cls(**{name: attributes[name] for name in cls.__slots__})
 
@@ -102,8 +102,8 @@ class Policy:
     def open(self, note: Note, verify: Verify) -> Opened:
         """Return the checkpoint in a note that a listed log signed and a quorum cosigned.
 
-        NoteError: no listed log with that origin signed it, a known key's signature is invalid, or
-        the quorum is not reached.
+        Raises NoteError if no listed log with that origin signed it, a known key's signature is
+        invalid, or the quorum is not reached.
         """
         checkpoint = Checkpoint.parse(note.text)
         logs = [key for key in self.logs if key.name == checkpoint.origin]

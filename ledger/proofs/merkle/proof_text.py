@@ -40,7 +40,7 @@ class TlogProof:
 
     @classmethod
     def parse(cls, data: bytes | str) -> Self:
-        """Return the proof in a file. MalformedText, also if its note is no checkpoint."""
+        """Parse a proof file. Raises MalformedText if it, or its checkpoint, is invalid."""
         lines = lines_of(data, "bằng chứng")
         if lines[0] != HEADING:
             raise MalformedText(at_line(1), f"không phải {HEADING}")
@@ -68,8 +68,8 @@ class TlogProof:
     def open(self, leaf: bytes, policy: Policy, verify: Verify) -> Opened:
         """Return the trusted checkpoint, after checking that it has this leaf hash at `index`.
 
-        `NoteError`: the policy does not accept the checkpoint. `ProofError`: its tree does not
-        include the entry.
+        Raises NoteError if the policy does not accept the checkpoint, and ProofError if its
+        tree does not include the entry.
         """
         trusted_checkpoint = policy.open(self.note, verify)
         tree = trusted_checkpoint.checkpoint

@@ -52,8 +52,9 @@ def at_line(number: int) -> str:
 def lines_of(data: bytes | str, subject: str, first: int = 1) -> list[str]:
     """Return the lines of a text without their newlines; the last one must end in a newline too.
 
-    `first` is the number of its first line in the file that people see. MalformedText: not UTF-8,
-    too long, empty, an incomplete last line, or a control character (including carriage return).
+    `first` is the number of its first line in the file that people see. Raises
+    MalformedText if the text is not UTF-8, too long or empty, or has an incomplete last
+    line or a control character (including carriage return).
     """
     if len(data) > TEXT_BYTES:
         raise MalformedText(subject, f"dài quá {TEXT_BYTES} byte")
@@ -88,8 +89,8 @@ def decimal_of(text: str, place: str, most: int = LARGEST) -> int:
 def bytes_of(text: str, place: str, length: int | None = None) -> bytes:
     """Return the bytes in standard base64 (RFC 4648, section 4), in its only canonical form.
 
-    MalformedText: another alphabet, missing padding, leftover bits, spaces, or not `length` bytes
-    if that is given.
+    Raises MalformedText for another alphabet, missing padding, leftover bits, spaces, or a
+    size other than `length` if that is given.
     """
     try:
         data = base64.b64decode(text, validate=True)

@@ -78,7 +78,7 @@ def _index_path(index: int, width: int) -> str:
 
 
 def read_path(path: str) -> Tile | Bundle:
-    """Return the tile or bundle that a path names. MalformedText: not the canonical form."""
+    """Return the tile or bundle that a path names. Raises MalformedText unless it is canonical."""
     match = _PATH.fullmatch(path)
     if match is None:
         raise MalformedText("đường dẫn", f"không phải đường dẫn của mảnh: {quote_excerpt(path)}")
@@ -147,7 +147,7 @@ def new_tiles(old_size: int, leaves: bytes, read_tile: TileReader) -> Iterator[t
 
 
 def checked_tile(read_tile: TileReader, tile: Tile) -> bytes:
-    """Return the bytes of a tile. ProofError: the reader returned a wrong number of hashes."""
+    """Return the bytes of a tile. Raises ProofError if the reader returns a wrong length."""
     hashes = read_tile(*tile)
     if len(hashes) != tile.width * HASH_BYTES:
         raise ProofError(
@@ -167,7 +167,7 @@ def pack_entries(entries: Sequence[bytes]) -> bytes:
 
 
 def unpack_entries(data: bytes) -> list[bytes]:
-    """Return the entries of a bundle. MalformedText: none, more than 256, or an incomplete one."""
+    """Return a bundle's entries. Raises MalformedText for none, over 256, or a truncated one."""
     entries: list[bytes] = []
     offset, size = 0, len(data)
     while offset < size:

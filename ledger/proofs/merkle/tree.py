@@ -39,7 +39,7 @@ def node_hash(left: bytes, right: bytes) -> bytes:
 
 
 def nodes_above(hashes: bytes, heights: int = 1) -> bytes:
-    """Return the nodes `heights` levels above these, which must fill them: 2^heights each."""
+    """Return the nodes `heights` levels up; the hashes must come in whole groups of 2^heights."""
     for _ in range(heights):
         hashes = b"".join(
             [

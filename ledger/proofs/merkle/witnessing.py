@@ -30,7 +30,7 @@ class AddCheckpoint:
 
     @classmethod
     def parse(cls, data: bytes | str) -> Self:
-        """Return the request in a body. MalformedText: the answer is 400."""
+        """Parse a request body. Raises MalformedText, which a witness answers with 400."""
         lines = lines_of(data, "yêu cầu đồng ký")
         if not lines[0].startswith(_OLD):
             raise MalformedText(at_line(1), "thiếu dòng old")

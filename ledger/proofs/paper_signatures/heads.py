@@ -1,4 +1,8 @@
-"""Read kind, number, symbol and day from the head of a paper (Nghị định 30/2020, annex I)."""
+"""Read an official document's kind, number, symbol and date from the top of its first page.
+
+In «Số: 12/TTr-SNV», 12 is the number and TTr-SNV the symbol. The layout is that of Nghị định
+30/2020, annex I.
+"""
 
 import re
 from collections.abc import Sequence
@@ -25,12 +29,12 @@ _NUMBER = re.compile(
     rf"\bS(?: ?ố ?:?| :){_BLANK}(\d+[a-zA-Z]?)?{_BLANK}([/-]) ?"
     r"((?:\d{4} ?/ ?)?[A-ZĐ]\w*[A-ZĐ]\w*(?:(?: ?[/&-] ?|\.)\w+)*)"
 )
-"""Where «ố» is in another font, it is extracted after the symbol."""
+"""Number and symbol. If the «ố» of «Số» is in another font, it is extracted after the symbol."""
 _DAY = re.compile(
     rf", ?ngày{_BLANK}(\d\d?)?{_BLANK}tháng{_BLANK}(\d\d?)?{_BLANK}năm{_BLANK}(2 ?0 ?\d ?\d)?"
 )
 _CITED = re.compile(r"(?:\bsố|V/v|[Vv]ề việc)[^\n]*$|\dh\d*$|\d:\d+$|giờ$|phút$|nay$")
-"""What stands before the day of another paper or of a meeting, and not before a place."""
+"""Text which shows that the date after it is a cited document's or a meeting's."""
 
 
 def head_in(text: str, signature_texts: Sequence[str] = ()) -> PaperHead:
@@ -67,6 +71,7 @@ def head_in(text: str, signature_texts: Sequence[str] = ()) -> PaperHead:
     digits = [
         piece.strip() for piece in signature_texts if re.fullmatch(r"\s*\d+[a-zA-Z]?\s*", piece)
     ]
+    # `parts` is number, day, month and year. None is a blank to fill; "" is absent altogether.
     if len(digits) == parts.count(None):
         parts = [digits.pop(0) if part is None else part for part in parts]
     elif {*parts} == {None} and len(digits) in {1, 3} and not digits[-1].startswith("20", 0, -2):

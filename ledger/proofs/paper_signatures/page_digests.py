@@ -1,9 +1,11 @@
-"""What the pages of a PDF's revision show, as digests, so that revisions can be compared.
+"""Hash what each page of a PDF shows, to detect changes made after signing.
 
-pyHanko's own analysis of differences suspects one in nine unchanged papers, and can take a minute.
+A revision is the file up to the end of one incremental update. pyHanko's own analysis of
+differences flags one in nine unchanged documents, and can take a minute.
 
-pypdf and viewers repair a malformed update in different ways. So a file counts as unreadable if an
-update after signing repeats a key, reshapes the page tree, or withdraws an object that a page uses.
+pypdf and viewers repair a malformed update in different ways. So a file counts as unreadable if
+an update after signing repeats a key, reshapes the page tree, or frees an object that a page
+uses.
 """
 
 import logging
@@ -28,7 +30,7 @@ _BY_NAME = frozenset({
     "/XObject", "/Font", "/Pattern", "/Shading", "/ExtGState", "/ColorSpace", "/Properties",
     "/CharProcs", "/N",
 })  # fmt: skip
-"""Dictionaries whose keys are names of the writer's choice, so that none can be passed over."""
+"""Dictionaries whose keys are names of the writer's choice, so `_NOT_SHOWN` must not apply."""
 _PACKING = frozenset({"/Filter", "/DecodeParms"})
 _VISIBILITY = 0b100111
 """The flags Invisible, Hidden, Print and NoView of an annotation (ISO 32000, 12.5.3)."""
@@ -39,7 +41,11 @@ _LARGE = 0.15
 
 
 class SignatureBox(NamedTuple):
-    """A signature field on a page. `signed` is the end of the bytes that it signs; 0 if empty."""
+    """A signature field on a page. `signed` is the end of the bytes that it signs; 0 if empty.
+
+    `share` is the fraction of the page that it covers, and `digest` a hash of its
+    appearance.
+    """
 
     page: int
     signed: int

@@ -1,6 +1,6 @@
-"""The process that reads PDFs: a `TrustStore` comes in, then files, and a report on each goes out.
+"""Check PDFs in a worker process: it receives a `TrustStore`, then files, and reports on each.
 
-Each file is read in a fork with limits of its own, so a damaged one spoils no other.
+Each file is read in a fork with its own limits, so a damaged one affects no other.
 """
 
 import os

@@ -1,4 +1,7 @@
-"""What the reading process is given and what it reports. A report names no signer."""
+"""Define the messages to and from the PDF worker process. A report contains no signer's name.
+
+Instead, a `NameSpan` points to where the name is in the file.
+"""
 
 from datetime import date, datetime
 from typing import Literal
@@ -13,7 +16,7 @@ PaperVerdict = Literal[
 """A file gets the first of these that holds for one of its signatures."""
 
 REPORT_VERSION = 4
-"""Raise it when the same file and certificates give another report; stored reports then lapse."""
+"""Increment it when the same input would give another report, to invalidate stored reports."""
 _HEADER_WITHIN = 1_024
 
 
@@ -47,9 +50,9 @@ class SignatureReport(Struct, frozen=True, kw_only=True):
     root_name: str | None = None
     """Not given where the signer is the root."""
     revoked: bool = False
-    """With a valid signature: it was revoked after a time that the signer only claims."""
+    """The certificate was revoked: by the signing time, or later if that time is only claimed."""
     revoked_in_retrospect: bool = False
-    """It was revoked after signing, as invalid from before."""
+    """The certificate was revoked after signing, with an invalidity date at or before it."""
     revocation_checked: bool = False
     missing: NameSpan | None = None
     """The issuer at which the chain ends without a trusted root."""

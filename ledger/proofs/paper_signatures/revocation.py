@@ -1,4 +1,4 @@
-"""When a certificate was out of force, by revocation lists (danh sách thu hồi).
+"""Decide from revocation lists (CRLs, danh sách thu hồi) when a certificate was out of force.
 
 pyHanko's validator judges each list: its signer, its scope and its entry. What several lists
 mean for a moment in the past is decided here, because pyHanko would decide it wrongly:
@@ -76,13 +76,13 @@ class _Standing(NamedTuple):
         return any(listing.since <= moment < listing.revoked_on for listing in self.listings)
 
     async def is_covered(self, moment: datetime) -> bool:
-        """Return whether lists would show a revocation by then. Expired certificates drop off."""
+        """Return whether the lists are recent enough to show a revocation up to `moment`."""
         later = [
             listing
             for listing in self.listings
             if moment <= listing.issued <= self.path.last.not_valid_after
         ]
-        # A lifted hold has one.
+        # Ignore lists whose entry for it does not revoke it, as for a lifted hold.
         later = [listing for listing in later if listing.revoked or not listing.has_entry]
         if any(listing.revoked is not None for listing in later):
             return True
@@ -139,13 +139,13 @@ async def _listing(der: bytes, path: ValidationPath) -> _Listing:
 
 
 class _ListWithEntry(crl.CertificateList):  # type: ignore[misc]
-    """An issuer's entry counts also in a delta list, or in a list for other certificates."""
+    """A list with its delta and scope extensions hidden, so that pyHanko honours its entry."""
 
     delta_crl_indicator_value = issuing_distribution_point_value = None
 
 
 class _Listed(Certificate):  # type: ignore[misc]
-    """Its issuer's entry counts whichever lists the certificate names."""
+    """A certificate with its distribution points hidden, so that any list of its issuer applies."""
 
     crl_distribution_points_value = None
 

@@ -71,8 +71,9 @@ def check_signatures(
 ) -> list[CheckedSignature]:
     """Return the signatures of a file that shows traces of one, in the order of signing.
 
-    `shown` are the ends of the bytes that the signatures on its pages sign. `used` are the
-    objects from which its pages were read. ValueError: one was withdrawn after signing.
+    `shown` has the end offset of the bytes that each visible signature signs. `used` has
+    the numbers of the objects from which the pages were read. Raises ValueError if one of
+    those objects was freed or given a new generation after signing.
     """
     reader = PdfFileReader(BytesIO(pdf), strict=False)
     fields = [*enumerate_sig_fields(reader, filled_status=True)]
@@ -125,7 +126,7 @@ class _Checker:
         self._revocations = Revocations(trust.revocation_lists)
 
     async def report(self, signature: EmbeddedPdfSignature) -> SignatureReport:
-        """Return how a signature stood when it was made."""
+        """Return the report on one signature, judged at the time of signing."""
         self._learn(signature.signed_data)
         stamped_at = None
         with suppress(*_MALFORMED):

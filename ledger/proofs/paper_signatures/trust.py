@@ -1,4 +1,8 @@
-"""Whom verdicts trust: three roots named by fingerprint, and what an administrator adds."""
+"""Load the certificates and revocation lists against which PDF signatures are checked.
+
+Three roots are trusted by their fingerprints. An administrator may add further items; an added
+root is trusted only once it is confirmed.
+"""
 
 from base64 import b64decode
 from collections.abc import Iterable
@@ -21,10 +25,10 @@ NAMED_ROOTS = {
     "f7bc89054cec7f12730d7b8cd3eb7955b163835087e5eb873edfb584763b3f90": "Ban Cơ yếu, năm 2010",
     "bac8bf609ab420a8ee1780d74f4de5c7f7184959d2a7375b0a75e4c29f0908e7": "Chứng thư gốc quốc gia",
 }
-"""By the SHA-256 of their DER."""
+"""The names of the built-in trusted roots, by the SHA-256 of their DER."""
 ENDINGS = (".crt", ".cer", ".pem", ".der", ".p7b", ".crl")
 _MISTAKEN = (".p7c", ".p7m", ".pfx", ".p12", ".key")
-"""Endings that are also read in a folder, so that nobody believes such a file to count."""
+"""Extensions of unsuitable files; a folder's are read too, so they are not silently ignored."""
 _PEM = re.compile(rb"-----BEGIN (?:CERTIFICATE|X509 CRL|PKCS7|CMS)-----([^-]+)")
 _MALFORMED = (
     ValueError, TypeError, KeyError, AttributeError, RecursionError,
@@ -85,7 +89,7 @@ def items_in(name: str, file: bytes) -> list[TrustItem]:
     """Return the authorities' certificates and lists in a file of DER, PEM or PKCS #7.
 
     Signers' own certificates are left out, since they name persons. An item with a `fault` is
-    returned only beside a sound one. Refused, with the cause: there is no sound one.
+    returned only together with a usable one. Raises Refused, with the cause, if none is usable.
     """
     try:
         blocks = [b64decode(block) for block in _PEM.findall(file)] or [file]

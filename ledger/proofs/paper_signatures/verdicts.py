@@ -1,4 +1,4 @@
-"""The verdict on a file's signatures (kết quả kiểm tra chữ ký số), in an official's words."""
+"""Turn a `PdfReport` into a verdict and notes for officials (kết quả kiểm tra chữ ký số)."""
 
 from collections.abc import Iterator
 from datetime import date
@@ -119,7 +119,7 @@ class FileSignatures(Value):
 
 
 def verdict_on(file: bytes, report: PdfReport) -> FileSignatures:
-    """Return a report in words, with the names that the file has."""
+    """Return the readable verdict for a report, taking the signers' names from the file."""
     pdf, signatures = from_header(file), report.signatures
     is_checked = bool(signatures) and all(signature.revocation_checked for signature in signatures)
     says, *notes = verdict_lines(file, report)
@@ -230,6 +230,7 @@ def _root(pdf: bytes, signature: SignatureReport) -> str:
 
 
 def _name(pdf: bytes, span: NameSpan | None) -> str | None:
+    """Decode the name at a span of the file, without any identity or tax number in it."""
     if span is None:
         return None
     name = bytes.fromhex(pdf[span.start : span.end].decode()).decode(span.encoding, "replace")
@@ -237,5 +238,5 @@ def _name(pdf: bytes, span: NameSpan | None) -> str | None:
 
 
 def _plain(text: str) -> str:
-    """Return a text of the file without control characters, and of a bearable length."""
+    """Return text from the file on one line, without control characters, and truncated."""
     return "".join(filter(str.isprintable, " ".join(text.split())))[:_NAME_LETTERS]

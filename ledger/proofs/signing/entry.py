@@ -170,8 +170,8 @@ def signature_if_made(
 ) -> Signature | None:
     """Return the signature of an entry if everything else in it equals these parts.
 
-    None if anything differs: parsing the entry to name the difference takes three times as long.
-    `oid` is in hexadecimal.
+    This is a fast path that returns None if anything differs: parsing the entry to name the
+    difference takes three times as long. `oid` is in hexadecimal.
     """
     key_id, signature = data[_KEY], data[_SIG]
     beginning = _beginning(recorded_at, commitment, key_id, oid, ov, previous_leaf)
@@ -226,7 +226,7 @@ class Entry:
 
     @classmethod
     def parse(cls, data: _Bytes, place: str = "mục nhật ký") -> Self:
-        """Return the entry in these bytes. MalformedText: they are not in the one canonical form.
+        """Parse an entry. Raises MalformedText unless it is in the one canonical form.
 
         The signature is not verified here, as that needs a key.
         """

@@ -29,7 +29,7 @@ from ledger.proofs.merkle.reading import MalformedText, NoteError
 
 APP, LOG, WITNESS = "app", "log", "witness"
 """The three keys: of the application (signs entries), of the log (signs checkpoints), and of the
-witness on the spot (cosigns them)."""
+local witness (cosigns them)."""
 NEXT = "app-moi"
 """The file name of the prepared key that will replace the application's key."""
 
@@ -75,7 +75,7 @@ class SigningKey:
 
     @classmethod
     def parse(cls, text: str, place: str = "khóa bí mật") -> Self:
-        """Return the key in a line. MalformedText, also if the id is not that of this key."""
+        """Parse a key line. Raises MalformedText, or NoteError if its key id is wrong."""
         signer = SignerKey.parse(text, place)
         private = Ed25519PrivateKey.from_private_bytes(signer.seed)
         return cls(signer, signer.verifier(private.public_key().public_bytes_raw()), private)
@@ -142,9 +142,10 @@ class AppKey(SigningKey):
 
 @dataclass(frozen=True, slots=True)
 class Keyring:
-    """The places of a ledger's keys: a directory, the environment's values, and the origin.
+    """Finds, creates and rotates a ledger's keys, in a directory or in environment variables.
 
-    `given` has keys as text by `APP`, `LOG`, `WITNESS`; `origin` is the configured one, if any.
+    `given` has the keys from the environment as text, by `APP`, `LOG`, `WITNESS`. `origin`
+    is the configured name of the log, if any.
     """
 
     folder: Path
@@ -152,7 +153,7 @@ class Keyring:
     origin: str | None = None
 
     def app(self) -> AppKey:
-        """Return the application's key. KeyMissing, or KeyUnusable with the reason."""
+        """Return the application's key. Raises KeyMissing, or KeyUnusable with the reason."""
         key = self._key(APP, AppKey)
         self._check(APP, key)
         return key
@@ -248,7 +249,7 @@ class Keyring:
         durable.move(self.folder / f"{NEXT}.key", self.file(APP))
 
     def settle(self, key_id: str) -> None:
-        """Replace the application's key by the prepared one if that signs and the old one is lost.
+        """Promote the prepared key if it already signs and the current key's file is gone.
 
         `key_id` is the id of the key that signs. Several processes may do this at once.
         """
@@ -303,7 +304,7 @@ class Keyring:
         return new_files
 
     def copy_from(self, source: Path) -> None:
-        """Copy the keys of another directory here. durable.Differs: no key is ever replaced."""
+        """Copy keys from another directory. Raises durable.Differs rather than replace one."""
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         for pattern, mode in (("*.key", _SECRET), ("*.vkey", 0o644)):
             files = {self.folder / file.name: file.read_bytes() for file in source.glob(pattern)}
@@ -362,7 +363,7 @@ class Keyring:
 
 
 def _text(file: Path) -> str:
-    """Return the single line of a key's file. KeyUnusable: this account may not read it."""
+    """Return the single line of a key's file. Raises KeyUnusable if permission is denied."""
     try:
         return file.read_text("utf-8").strip()
     except PermissionError:
@@ -370,7 +371,7 @@ def _text(file: Path) -> str:
 
 
 def _key_file_exists(file: Path) -> bool:
-    """Return whether a file exists. KeyUnusable: this account may not look."""
+    """Return whether a file exists. Raises KeyUnusable if permission is denied."""
     try:
         return is_there(file)
     except PermissionError:

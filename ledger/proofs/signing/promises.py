@@ -1,6 +1,6 @@
 """The journal of promises (sổ hứa): a file outside the database that lists confirmed events.
 
-Until an entry is integrated into the log, only this file proves that the event was confirmed to a
+Until an entry is added to the Merkle log, only this file proves that the event was confirmed to a
 user. It reveals if somebody deletes the newest events from the database and resets its head.
 
 Records of 44 bytes are appended and never changed: the position (8 bytes, big-endian), the leaf
@@ -66,7 +66,7 @@ class Promises:
         self._compared: WeakSet[object] = WeakSet()
         self._last = 0
         self._seen = 0
-        """The length of the file up to which `_last` knows it."""
+        """The file's size when `_last`, the highest promised position, was last read from it."""
         self._handle: int | None = None
         self._changed = Condition()
         self._unwritten: dict[int, bytes] = {}
@@ -78,9 +78,8 @@ class Promises:
     def ready(self) -> None:
         """Open the file, and write promises that could not be written before.
 
-        This also reads what other processes have promised since.
-
-        PromisesBroken: that failed, so nothing more may be recorded.
+        This also reads what other processes have promised since. Raises PromisesBroken if that
+        fails; then nothing more may be recorded.
         """
         with self._changed, self._as_broken():
             if self._handle is None:
@@ -94,8 +93,8 @@ class Promises:
     def compare(self, connection: object, *, again: bool = False) -> None:
         """Compare a database with what was promised and signed, once for each connection.
 
-        A new connection may lead to another server. `again`: compare in any case. PromisesLost;
-        then every connection is compared again before it writes.
+        A new connection may lead to another server. `again` compares in any case. Raises
+        PromisesLost on a mismatch; then every connection is compared again before it writes.
         """
         if again or connection not in self._compared:
             try:
@@ -110,8 +109,9 @@ class Promises:
     def expect_after(self, position: int) -> None:
         """Check that the next event's position was not promised before.
 
-        PromisesLost: another database server has taken over and lacks the last events. Recording
-        others in their place would create a second history, at which the log would stop for good.
+        Raises PromisesLost if it was: another database server has taken over and lacks the last
+        events. Recording others in their place would create a second history, at which the log
+        would stop for good.
         """
         if position <= self._last:
             raise PromisesLost(LOST.format(position - 1, self._last))
@@ -137,7 +137,7 @@ class Promises:
     def wait(self, position: int, seconds: float | None = None) -> bool:
         """Wait until the promise for a position is on disk; False if that takes too long.
 
-        PromisesBroken: it cannot be written.
+        Raises PromisesBroken if it cannot be written.
         """
         with self._changed, self._as_broken():
             return self._changed.wait_for(lambda: self._is_synced(position), seconds)
@@ -252,7 +252,7 @@ LOST = (
 
 
 class PromiseReader:
-    """The integrator's reader of the journal; it reads each record only once."""
+    """Reads the journal for the process that adds entries to the log, each record only once."""
 
     def __init__(self, file: Path) -> None:
         """Take the file; a missing one is empty."""
@@ -261,10 +261,11 @@ class PromiseReader:
         self._waiting: dict[int, bytes] = {}
 
     def promises_after(self, after: int) -> Iterator[tuple[int, bytes]]:
-        """Return the promises after a position, ordered by position; it must never decrease.
+        """Return the promises after a position, in order; `after` must never decrease.
 
-        If a position was promised twice, the first promise counts; the second shows that the first
-        was broken. MalformedText: a record other than the last one is invalid.
+        If a position was promised twice, the first promise counts; the second shows that the
+        first was broken. Raises MalformedText if a record is invalid, except in a torn end of
+        the file.
         """
         for position, leaf in self.fresh():
             self._waiting.setdefault(position, leaf)
@@ -322,7 +323,7 @@ def _newest(handle: int, many: int) -> list[tuple[int, bytes]]:
 def every_promise(file: Path, end: int) -> Iterator[tuple[int, bytes]]:
     """Yield all promises in the first `end` bytes of the journal, in the order written.
 
-    MalformedText: a record other than the last one is invalid.
+    Raises MalformedText if a record is invalid, except in a torn end of the file.
     """
     reader = PromiseReader(file)
     for record in reader.fresh():
@@ -348,7 +349,7 @@ def _read(data: bytes) -> tuple[int, bytes] | None:
 def _cut_torn(handle: int) -> int:
     """Remove what a power cut left incomplete at the end; return how many bytes that were.
 
-    OSError: it is more than a power cut can cause, so somebody has edited the file.
+    Raises OSError if it is more than a power cut can cause, so somebody has edited the file.
     """
     size = os.fstat(handle).st_size
     intact_size = size - size % RECORD_BYTES

@@ -1,5 +1,7 @@
 """Read a workbook from standard input and write its rows as lines of JSON, as people see them.
 
+A cell's "look" is what its raw value lacks: its number format, or a text to show instead.
+
 This runs in a process of its own (see `workbooks.py`), because a damaged or malicious
 workbook can take all memory, which ends the process that reads it. It imports nothing of the
 ledger, so that it starts quickly.
@@ -42,7 +44,7 @@ from python_calamine import (
 from xlrd.compdoc import CompDoc
 
 _Look = tuple[str, str]
-"""A cell's number format, and the text that it shows for want of a value; one of them is empty."""
+"""A cell's number format, and a text that replaces its value (such as #N/A); one is empty."""
 _Looks = Iterator[tuple[int, int, _Look]]
 """Row, column and look of the cells of a sheet that have one, counted from 0."""
 
@@ -50,9 +52,9 @@ _STRUCK: _Look = ("struck", "struck")
 """Marks a cell that is struck out; it may have another look too."""
 _ROWS: _Look = ("hidden", "rows")
 _COLUMNS: _Look = ("hidden", "columns")
-"""These two come with the first and the last that is hidden, in place of row and column."""
+"""Mark a hidden range. They come with its first and last index instead of row and column."""
 _RUNS = "runs"
-"""In place of a format: the text is JSON, of pieces with their vertical alignment."""
+"""Used as a look's format when its text is a JSON list of (text, vertical alignment) pieces."""
 _OFF = frozenset({"0", "false"})
 
 _UNCOMPUTED = "=…"
@@ -77,7 +79,7 @@ _ZIP = b"PK\x03\x04"
 
 @cache
 def _format(code: str, *, negative: bool = False) -> tuple[bool, int | None]:
-    r"""Return whether a format shows hundredths, and its decimals if it surely rounds to them.
+    r"""Return whether a format is a percentage, and the decimals it rounds to (None if unsure).
 
     >>> _format("0.00%"), _format('0.0"%"'), _format(r"#,##0.00\%"), _format("0.00E+00")
     ((True, 2), (False, 1), (False, 2), (False, None))
@@ -89,7 +91,7 @@ def _format(code: str, *, negative: bool = False) -> tuple[bool, int | None]:
 
 
 def _as_code(number: float, code: str) -> str | None:
-    """Return a whole number as a format for codes shows it; None if that only shows its digits.
+    """Return an integer as a code format shows it; None if the format adds nothing or is no code's.
 
     >>> _as_code(9538, "00000"), _as_code(7, '"P"00'), _as_code(1234, "00-000"), _as_code(25, "00")
     ('09538', 'P07', '01-234', None)
@@ -99,7 +101,7 @@ def _as_code(number: float, code: str) -> str | None:
     parts = re.findall(r'"([^"]*)"|\\(.)|(-)|0', code)
     places = [*map("".join, parts)]
     digits = f"{number:0{places.count('')}.0f}"
-    # The first place takes all digits that are left.
+    # The first 0 of the format takes any surplus digits.
     first_width = len(digits) - places.count("") + 1
     filling = iter([digits[:first_width], *digits[first_width:]])
     code_text = "".join(literal or next(filling) for literal in places)
@@ -153,7 +155,7 @@ def _encode_number(cell: float, code: str) -> object:
 
 
 def _as_percentage(number: Decimal) -> str:
-    """Return a percentage as text; three decimals could be taken for thousands."""
+    """Return a percentage as text, padding three decimals so they do not look like thousands."""
     text = f"{number:f}"
     return f"{text}0%" if re.search(r"\.\d{3}$", text) else f"{text}%"
 
@@ -181,7 +183,7 @@ def _attributes(element: Element) -> dict[str, str]:
 
 
 def _part(package: ZipFile, name: str) -> str | None:
-    """Return what a package calls a part; programs differ in case and in the kind of slash."""
+    """Return the actual name of a zip member, or None; programs differ in case and slashes."""
     names = package.namelist()
     return next((n for n in names if n.replace("\\", "/").lower() == name.lower()), None)
 
@@ -209,6 +211,7 @@ def _targets(package: ZipFile, book: str) -> dict[str, str]:
 
 
 def _xlsx_looks(package: ZipFile) -> dict[str, _Looks]:
+    """Return the looks of the cells of an .xlsx, by sheet name."""
     formats: dict[int, str] = {}
     format_ids: list[int] = []
     fonts: set[int] = set()
@@ -280,6 +283,7 @@ def _xlsx_sheet(
     *,
     has_styles: bool,
 ) -> _Looks:
+    """Yield the looks of one sheet; skip the XML parsing if a quick search shows it has none."""
     part = _part(package, name)
     markup = _EMPTY_ROWS.sub(b"", package.read(part)) if part else b""
     if not (markup and (has_styles or _NOT_PLAIN.search(markup))):
@@ -389,6 +393,7 @@ def _ods_cells(
 
 
 def _ods_shifted(cell: Element, shifts: Mapping[str, str]) -> _Look | None:
+    """Return the look of a cell with superscript or subscript text; None for other cells."""
     runs = []
     for index, line in enumerate(cell.findall("{*}p")):
         runs.append(("\n" * bool(index) + (line.text or ""), ""))
@@ -484,7 +489,7 @@ def _xls_shifted(book: xlrd.Book, text: str, fonts: Sequence[tuple[int, int]]) -
 
 
 def _refusal(raw: bytes) -> str | None:
-    """Return why a file in the container of an .xls has no sheets to read; None if it has."""
+    """Return why an OLE file (the container of .xls) has no readable sheets; None if it has."""
     streams = {entry.name.lower() for entry in CompDoc(raw, logfile=io.StringIO()).dirlist}
     if "encryptedpackage" in streams:
         return "password"

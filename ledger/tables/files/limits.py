@@ -11,16 +11,16 @@ from ledger.text.unreadable import UnreadableFile
 MEGABYTE = 2**20
 MOST_BYTES = 50 * MEGABYTE
 READ_BYTES = MOST_BYTES + 1
-"""No more is read of a file or pipe: it is enough to refuse it."""
+"""How much is read of a file or pipe: just enough to detect that it is too large."""
 MOST_ROWS = 500_000
 MOST_ROWS_SHOWN = 20_000
-"""Of a file that is read while somebody waits for a page."""
+"""The lower row limit for a file that is read during a web request."""
 MOST_SHEETS = 50
 MOST_CELLS = 5_000_000
 MOST_TEXT = 200 * MEGABYTE
 """All cells of a workbook together; one text that is used in many cells counts each time."""
 MOST_FAULTS, FAULTS_LISTED = 1_000, 100
-"""So many faults of a file are sought, and so many are printed."""
+"""The number of faults at which checking a file stops, and the number that are printed."""
 MOST_UNPACKED = 1_000 * MEGABYTE
 """A workbook is a packed file; a small one can unpack to more than the machine's memory."""
 
@@ -90,9 +90,10 @@ def check_unpacked(size: int) -> None:
 
 @contextmanager
 def reading_in_time(file: str = "") -> Iterator[None]:
-    """Limit the time of the patterns that read a file. UnreadableFile: they took too long.
+    """Limit the time that regular expressions spend on a file; raise UnreadableFile beyond it.
 
-    Within a request, all files share its budget. Give `file` unless the caller adds the name.
+    Within a request, all files share its budget. Give `file` unless the caller adds the
+    name.
     """
     try:
         with patterns.budget(share=True):

@@ -1,4 +1,4 @@
-"""Note marks (dấu chú thích): a raised or lowered sign is never a digit of the figure beside it."""
+"""Strip footnote marks (dấu chú thích) from numbers, so that 25¹ is read as 25, not 251."""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -37,7 +37,7 @@ def joined_runs(runs: Iterable[tuple[str, str]]) -> str:
 
 
 def without_note_marks(sheets: Sheets) -> Sheets:
-    """Return the sheets with bare figures in place of marked ones, and a remark that names them."""
+    """Return the sheets with footnote marks removed from numbers, and remarks that list them."""
     bare, remarks = [], [*sheets.remarks]
     for sheet in sheets.sheets:
         rows, changes, originals = [*sheet.rows], [], {}

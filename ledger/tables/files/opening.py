@@ -23,7 +23,7 @@ _WEB_PAGE = re.compile(rb"(?:\xef\xbb\xbf)?\s*<(?:!doctype|html|table|\?xml)", r
 
 
 def open_sheets(file: str, raw: bytes, *, most_rows: int = MOST_ROWS) -> Sheets:
-    """Return the sheets of a file. UnreadableFile: nothing in it can be read.
+    """Return the sheets of a file. Raises UnreadableFile if nothing in it can be read.
 
     That is also raised as soon as more than `most_rows` filled rows are met, in all sheets
     together; titles and headers count too.

@@ -11,7 +11,7 @@ from ledger.tables.grids import SheetGrid
 Cell = str | int | float | bool | date | datetime | time
 """The content of a cell; an empty one is an empty text. Text files have only text."""
 Listed = Literal["units", "ratings", "awards", "proposals", "reprimands"]
-"""What a paper lists in its prose."""
+"""The kinds of list that a document can give in sentences instead of a table."""
 
 
 class PaddedNumber(float):
@@ -41,16 +41,16 @@ class ProseRow(NamedTuple):
 
 
 class Prose(NamedTuple):
-    """A document's paragraphs by number, and the rows read from them, which end its sheet."""
+    """A document's paragraphs by number, and the rows made from them (last on its sheet)."""
 
     paragraphs: Mapping[int, str]
     rows: Sequence[ProseRow]
     other_cells: Sequence[str] = ()
-    """What follows the name and value in a row that a person adds."""
+    """The cells after the name and value, for a row that a person adds by hand."""
 
 
 class SheetMarks(NamedTuple):
-    """What a sheet shows beside its values. Rows have their numbers; columns count from 0."""
+    """A sheet's formatting and other metadata. Rows count from 1, columns from 0."""
 
     struck_rows: frozenset[int] = frozenset()
     """Rows in which a filled cell is struck out."""
@@ -67,17 +67,17 @@ class SheetMarks(NamedTuple):
     in_word: Mapping[int, str] = {}
     """Which table of a Word file each row is in, and which row of it."""
     hides_merges: bool = False
-    """Whether cells may be merged that `merged` lacks."""
+    """Whether there may be merged cells that are missing from `merged`, as in an .ods."""
     has_comments: bool = False
     """Whether its file has comments, which are never recorded."""
     comments: tuple[tuple[str, str], ...] = ()
     """The cell and the text of those in an Excel file, on whichever sheet."""
     is_prose: bool = False
-    """Whether it is a paper in prose; a table in it was made from its lists."""
+    """Whether it is a document's running text; any table in it was generated from its lists."""
     listed: Listed | None = None
     """The subject of that table, if there is one."""
     prose: Prose | None = None
-    """What that table was made from."""
+    """The paragraphs from which that table was generated."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,7 +17,7 @@ _SEP = re.compile(r'\s*"?sep=(.)"?[,;\t]*\r?\n?', re.IGNORECASE)
 
 
 def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
-    """Return the rows of a text file. UnreadableFile: it is no text, or too large."""
+    """Return a text file as one sheet. Raises UnreadableFile if it is binary or too large."""
     text, remark = decode(raw)
     first_line, delimiter = 1, None
     if declaration := _SEP.match(text):
@@ -25,6 +25,7 @@ def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
     delimiter = delimiter or _delimiter(text)
     check_cells(text.count(delimiter))  # before the memory for them is taken
     if max(text.count("\n"), text.count("\r")) > most_rows:  # likewise; some lines may be empty
+        # Count the rows without storing them; this raises if there are too many.
         deque(_rows(text, delimiter, first_line, Counting(most_rows=most_rows)), maxlen=0)
     rows = tuple(_rows(text, delimiter, first_line, Counting(most_rows=most_rows)))
     return Sheets(file, (Sheet("", rows, delimiter=delimiter),), (remark,) if remark else ())

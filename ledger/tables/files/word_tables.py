@@ -1,5 +1,8 @@
 """Read the tables of a Word file (bảng trong tệp Word) as sheets.
 
+Terms: a "paper" is an official document; "stationery" is its letterhead and signature block,
+which are often typed as tables; a "run" is a piece of text in one format.
+
 Each table is a sheet, with the paragraphs and the letterhead above it as its title rows. A table
 that only continues the one before it stays on that sheet. Text is read as Word shows it: with
 automatic numbers, styles and chosen entries, and without tracked deletions. A paper without a
@@ -32,7 +35,7 @@ from ledger.tables.prose_lists.prose import ProseTable, prose_table
 from ledger.text.unreadable import UnreadableFile
 
 MOST_MARKUP = 16 * MEGABYTE
-"""The unpacked text with its formats, without pictures; it takes some ten times that in memory."""
+"""The size limit of one unpacked XML part; parsed, it takes some ten times that in memory."""
 MOST_TAGS = 1_000_000
 """Tags and attributes of one part together; each becomes an object, however short it is."""
 SECONDS = 10
@@ -107,7 +110,11 @@ def _related_part(package: zipfile.ZipFile, source: str, kind: str, usual: str) 
 
 
 def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
-    """Return the tables of a .docx. UnreadableFile: it is no paper, is damaged or too large."""
+    """Return the tables of a .docx as sheets; `document` names its main XML part.
+
+    Raises UnreadableFile if it is damaged or too large, or has no table and does not look
+    like an official document.
+    """
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
             body = _part(package, document)
@@ -173,9 +180,9 @@ def _prose_sheet(rows: Sequence[_Row], table: ProseTable | None = None) -> Sheet
 
 
 def _with_letterhead(rows: Sequence[_Row]) -> Sequence[_Row]:
-    """Return rows with a letterhead that was typed in paragraphs as the table that it stands for.
+    """Convert a letterhead typed as paragraphs into the two-column table that it imitates.
 
-    Its two columns may stand side by side, or one below the other.
+    Its two columns may be typed side by side, or one below the other.
     """
     top = takewhile(lambda row: row.is_paragraph, rows[:_LETTERHEAD_LINES])
     lines = (" ".join(normalize("NFC", row.cells[0][:300]).split()) for row in top)
@@ -243,11 +250,13 @@ def _local(name: str) -> str:
 
 
 def _value(element: Element | None, path: str, default: str = "") -> str:
+    """Return the `val` attribute at `path`: "on" if it has none, `default` if nothing is there."""
     setting = None if element is None else element.find(path)
     return default if setting is None else setting.get("val", "on")
 
 
 def _count(element: Element | None, path: str, default: int) -> int:
+    """Return the number at `path`, or `default` if it is missing or not of one to four digits."""
     value = _value(element, path)
     return int(value) if re.fullmatch(r"[0-9]{1,4}", value) else default
 
@@ -284,7 +293,7 @@ def _selected_entry(field: Element) -> str:
 
 
 def _without_hidden(runs: Sequence[_Run]) -> Sequence[_Run]:
-    """Return the visible runs of a paragraph; one that is hidden whole stays, and is asked."""
+    """Return a paragraph's visible runs; if all are hidden, keep them so a person can be asked."""
     visible = [run for run in runs if not run.hidden]
     return visible if any(run.text.strip() for run in visible) else runs
 
@@ -381,12 +390,13 @@ class _Text:
         )
 
     def _kind(self, word_list: Element | None) -> str:
-        """Return which definition has the levels of a list; a list style stands for another."""
+        """Return the id of a list's abstract numbering definition, following a style link."""
         kind = _value(word_list, "abstractNumId")
         style = self._styles.get(_value(self._kinds.get(kind), "numStyleLink"))
         return _value(self._lists.get(_value(style, _LIST)), "abstractNumId", kind)
 
     def _number(self, paragraph: Element, styles: Sequence[Element]) -> str:
+        """Advance the list counters and return a paragraph's automatic number; "" if none."""
         formats = [paragraph, *styles]
         name = _nearest_value(formats, _LIST)
         word_list = self._lists.get(name)
@@ -477,7 +487,11 @@ class _Part:
     header: Sequence[str] = ()
 
     def goes_on_with(self, first: Sequence[str], between: Sequence[_Row]) -> bool:
-        """Return whether a table continues this one: without headings, or at once with the same."""
+        """Return whether a table whose first row is `first` continues this one.
+
+        It does if it repeats the header with nothing in between, or has the same width and
+        begins with data instead of headings.
+        """
         if not self.header:
             return True
         if first == self.header:
@@ -488,7 +502,7 @@ class _Part:
 
 
 def _blocks(element: Element) -> Iterator[Element]:
-    """Yield paragraphs and tables; a text box or single column around a table is only a frame."""
+    """Yield paragraphs and tables, unwrapping text boxes and one-column tables around a table."""
     for block in _children(element, "p", "tbl"):
         is_frame = next(_children(block, "tbl"), None) is not None and (
             block.tag == "p"

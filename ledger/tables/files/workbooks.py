@@ -52,7 +52,7 @@ MEMORY, SECONDS = 1_500 * MEGABYTE, 60
 """The most address space and processor time for reading one workbook."""
 
 ZIP = b"PK\x03\x04"
-"""How a package begins. Its other signs are also found in an .xls with a theme or a drawing."""
+"""The first bytes of a zip. Its other signatures also occur in an .xls with a theme or drawing."""
 
 _NO_SHEETS = {
     "password": (
@@ -67,9 +67,9 @@ _NO_SHEETS = {
     "other": (both("không phải bảng tính", "This is not a workbook."), KINDS),
 }
 _UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
-"""No office program packs so, and `zipfile` unpacks such a part whole, however little is read."""
+"""Refused methods: no office program uses them, and `zipfile` unpacks them without a limit."""
 _MOST_NAMED = 10
-"""So many rounded cells of a sheet are named; the rest are counted."""
+"""The most rounded cells that a remark lists for one sheet."""
 _LONG_PART = 2 * MEGABYTE
 _ROW_END = re.compile(rb"</(?:\w+:)?(?:row|tr|table-row)>")
 _FILLED = re.compile(rb"<(?:\w+:)?[vtp](?: [^<>]*)?>[^<\s]")
@@ -84,7 +84,10 @@ _PROGRAM = Path(__file__).with_name("calamine_process.py")
 
 
 def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
-    """Return the sheets of a workbook. UnreadableFile: it is damaged, locked or too large."""
+    """Return the sheets of a workbook or Word file.
+
+    Raises UnreadableFile if it is damaged, has a password or is too large.
+    """
     if raw.startswith(ZIP) and (document := _checked_package(raw, most_rows)):
         return read_word(file, raw, document, most_rows)
     process = subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
@@ -175,7 +178,10 @@ def _feed(pipe: IO[bytes], raw: bytes) -> None:
 
 
 def _checked_package(raw: bytes, most_rows: int) -> str | None:
-    """Return the main part of a Word file, None for a workbook; refuse others and the too large."""
+    """Validate a zip; return the name of its main part if it is a Word file, None if a workbook.
+
+    Raises UnreadableFile if it is neither, or is damaged, encrypted or too large.
+    """
     try:
         with zipfile.ZipFile(io.BytesIO(raw)) as package:
             parts = package.infolist()
@@ -204,7 +210,7 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
 
 
 def _count_ahead(package: zipfile.ZipFile, document: str | None, most_rows: int) -> None:
-    """Refuse too many filled rows while unpacking, since a parser takes a part only as a whole."""
+    """Raise UnreadableFile early if the raw XML has too many rows; a parser would load it all."""
     rows, tables = 0, document or ("xl/worksheets/", "content.xml")
     for part in package.infolist():
         if part.file_size > _LONG_PART and part.filename.startswith(tables):
@@ -224,6 +230,7 @@ def _beginning(package: zipfile.ZipFile, name: str) -> bytes:
 
 
 def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
+    """Decode the JSON lines of `calamine_process.py`, whose docstring describes the format."""
     first = lines.readline()
     if not first:
         raise _damaged_error()

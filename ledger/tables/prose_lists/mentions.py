@@ -52,6 +52,7 @@ class UnitFinder:
         self._whole = defaultdict[str, dict[str, str]](dict)
         self._short = defaultdict[str, dict[str, str]](dict)
         for code, name, forms in written_forms(units):
+            # The proper name is the run of capitalised words at the end, never the first word.
             proper = [*takewhile(lambda word: word[0].isupper(), name.split()[:0:-1])][::-1]
             proper = [word for word in proper if not (word.isupper() and len(word) > 1)]
             for form in {*forms, spelling(" ".join(proper))}:
@@ -76,6 +77,7 @@ class UnitFinder:
             first = last + 1
 
     def _longest(self, tokens: Sequence[Token], first: int) -> tuple[int, list[str]]:
+        """Return the last token and unit codes of the longest name that begins at `first`."""
         longest: tuple[int, list[str]] = first, []
         key = ""
         for last in range(first, len(tokens)):
@@ -113,6 +115,6 @@ class UnitFinder:
 
 
 def _key(spelt: str) -> str:
-    """Return a name as it is looked up, word by word, so that a text can be matched as it goes."""
+    """Return the lookup key of a name; it is built word by word, so prefixes can be matched."""
     words = (word for word in spelt.split() if word not in {spelling("và"), spelling("số")})
     return " ".join(filter(None, map(loose_spelling, words)))

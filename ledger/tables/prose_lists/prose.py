@@ -1,12 +1,14 @@
-"""Make a table of what a paper lists in its prose (danh sách trong lời văn).
+"""Build a table from the lists that a document gives in sentences (danh sách trong lời văn).
 
-    title -> what the paper is about -> clauses that open a list -> the names in and below them
+Example: «Tặng Giấy khen cho Thôn A và Thôn B» becomes two rows with the "value" Giấy khen. A
+value is a cluster, rating, award or reprimand; a "body" is an organisation; a "marker" is a
+bullet or item number. The title says which kind of list to look for, then each clause may open
+a list, add names to it or end it.
 
-A list is the units of a cluster, or those that get one rating, award or reprimand. The table has
-the usual headings, so the usual reader takes it. `prose_check.py` decides whether these rows are
-beyond doubt. If not, a person chooses the rows, so a new wording needs no new pattern here.
-
-The table is made when the file is opened, so previews and corrections need no second code path.
+The table has the standard headings, so the ordinary readers accept it. It is made when the file
+is opened, so previews and corrections need no second code path. `prose_check.py` decides
+whether its rows are certain. If not, a person chooses the rows, so a new wording needs no new
+pattern here.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -33,7 +35,7 @@ from ledger.text.names import is_collective, spelling, unit_named
 SOURCE = "Theo câu"
 """The heading of the column with the clause that grants a row's award."""
 _SOURCE_LENGTH = 300
-"""Each row repeats its clause, so only so much of either end is kept."""
+"""Characters kept at each end of a long clause, because every row repeats its clause."""
 _MARKER = re.compile(
     r"(?:(?i:điều) \d+ ?[.:]|\(?(?:\d{1,3}(?:\.\d+)*|[IVX]+|[a-zđA-E])(?:[.)](?!\d)|[/-] )"
     r"|\d+\.\d+|[-–—+•*])\s*"
@@ -58,7 +60,10 @@ _QUOTES = str.maketrans("", "", '"“”«»')
 
 
 class ProseTable(NamedTuple):
-    """Rows by the paragraphs that they stand in. `items` are paragraphs that have only names."""
+    """The generated table; each row comes with its paragraph's number.
+
+    `items` are the numbers of the paragraphs that are only list items.
+    """
 
     listed: Listed
     header: Sequence[str]
@@ -69,9 +74,11 @@ class ProseTable(NamedTuple):
 
 
 class _Subject(NamedTuple):
-    """How papers of one kind open a list. `speaks` finds the clauses that may do so.
+    """How to recognise one kind of list, and the header of its table.
 
-    `denies` finds the words after a name by which it is not of its list.
+    `topic` parses a clause that opens a list. `speaks` matches clauses that mention such a
+    value even if `topic` rejects them. `denies` matches words after a name that exclude it
+    from the list.
     """
 
     listed: Listed
@@ -182,7 +189,7 @@ def _other_cells(subject: _Subject, head: TableHead) -> Sequence[str]:
 
 @dataclass
 class _List:
-    """The names under one clause, each with its paragraph. Markers have 1 for any number."""
+    """The names under one clause, each with its paragraph. Markers are normalised: «3.» is «1.»."""
 
     value: str
     clause: str
@@ -193,7 +200,10 @@ class _List:
     item_marker: str | None = None
 
     def takes(self, marker: str, clause: str) -> bool:
-        """Return whether a paragraph is marked as the other items are; the first must be a name."""
+        """Return whether a paragraph is an item of this list; if so, remember its marker.
+
+        Items must share one marker, and the first must look like a name or have been announced.
+        """
         is_first = self.item_marker is None
         if marker.lower().startswith("điều") or not (is_first or marker == self.item_marker):
             return False
@@ -211,7 +221,7 @@ class _List:
 
 @dataclass
 class _Reading:
-    """Goes through the paragraphs; at most one list is open."""
+    """A state machine that collects lists from paragraphs; at most one list is open at a time."""
 
     subject: _Subject
     lists: list[_List] = field(default_factory=list)
@@ -325,7 +335,10 @@ class _Reading:
                 )
 
     def _leads(self) -> dict[str, str]:
-        """Return the titles of members. A leader who is also listed in short is one unit."""
+        """Return «Trưởng» (head) or «Phó» (deputy) by member name.
+
+        Also removes from the lists a shorter duplicate of a leader's name.
+        """
         finder = UnitFinder({name: name for name_list in self.lists for name in name_list.bodies})
 
         def members_in(text: str) -> set[str]:

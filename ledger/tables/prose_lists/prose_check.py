@@ -1,14 +1,20 @@
-"""Check the rows that were read from prose, without the grammar that read them.
+"""Double-check the rows that `prose.py` extracted from a document's sentences.
 
-The rows are beyond doubt only if all of this holds:
+A row pairs a name with a "value": a cluster, rating, award or reprimand. The "operative" text
+excludes the preamble, recipients and other business. This check is independent of the
+extracting grammar. It accepts the rows only if all of this holds:
 
 1. Every known unit that the operative text names is a row.
-2. Every row is a known unit, or a whole name that stands in the text word for word.
-3. Stated counts equal the rows.
-4. The lists are plain: only commas, semicolons or «và» stand between names.
-5. A clause gives one thing, and makes no exception.
 
-Otherwise none of them is taken, and a person chooses what each name gets.
+2. Every row is a known unit, or a whole name that appears in the text word for word.
+
+3. Counts stated in the text equal the number of rows.
+
+4. The lists are plain: only commas, semicolons or «và» (and) separate names.
+
+5. A clause gives one value, and makes no exception.
+
+Otherwise no row is accepted, and a person chooses the value for each name.
 """
 
 from bisect import bisect_left, bisect_right
@@ -75,7 +81,7 @@ class OfferedName(NamedTuple):
 
 
 class _PlacedRow(NamedTuple):
-    """A row, where its paragraph has it, and its unit if the ledger knows it."""
+    """A row with its character span in its paragraph, and its unit's code if that is known."""
 
     start: int
     end: int
@@ -85,7 +91,7 @@ class _PlacedRow(NamedTuple):
 
 @dataclass
 class _Sentence:
-    """A sentence with its rows, its units and its words for values. Places are the paragraph's."""
+    """A sentence with its rows, unit mentions and value words. Offsets are within the paragraph."""
 
     paragraph: int
     start: int
@@ -141,7 +147,7 @@ def check_prose(
 def _sentences(
     prose: Prose, subject: Listed, finder: UnitFinder
 ) -> tuple[list[_Sentence], set[ProseRow]]:
-    """Return the sentences, and the rows that their paragraphs do not have."""
+    """Split the text into sentences; also return the rows not found in their paragraphs."""
     rows = defaultdict[int, list[ProseRow]](list)
     for row in prose.rows:
         rows[row.paragraph].append(row)
@@ -176,7 +182,7 @@ def _sentences(
 def _locate_rows(
     rows: Sequence[ProseRow], tokens: Sequence[Token]
 ) -> Iterator[tuple[ProseRow, tuple[int, int] | None]]:
-    """Yield each row with its place: its whole name, or the end of it as an item of a list."""
+    """Yield each row with the span of its name, or None; in a list, the name's end is enough."""
     words, places = [token.text.lower() for token in tokens], defaultdict[str, list[int]](list)
     for index, word in enumerate(words):
         places[word] += [index] if index or not word.isdigit() else []  # not the number of an item
@@ -225,7 +231,7 @@ def _is_same(value: str, other: str) -> bool:
 
 
 def _without_rows(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
-    """Yield the sentences with a value that neither their rows have, nor the next row below."""
+    """Yield the sentences that state a value which no row accounts for, there or just below."""
     below = list[ProseRow]()
     for sentence in reversed(sentences):
         row_values = {entry.row.value for entry in sentence.rows} or {row.value for row in below}
@@ -314,7 +320,7 @@ def _offered_names(
 
 
 def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]:
-    """Yield a doubt for each count that is not that of its sentence's rows, or of those below."""
+    """Yield a doubt for each stated count, such as «03 đơn vị», that the rows do not match."""
     total = sum(not row.is_person for row in prose.rows)
     by_value = Counter(row.value for row in prose.rows if not row.is_person)
     below, value_below, doubts = 0, "", list[str]()
@@ -340,7 +346,7 @@ def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]
 
 
 def _has_second_name(sentence: _Sentence) -> bool:
-    """Return whether a numbered item has a further name, which may say whose the first one is."""
+    """Return whether a list item reads «A, B», where B may be A's parent and not a second name."""
     marker = None if sentence.start or sentence.values else _MARKER.match(sentence.text)
     if not marker or ":" in sentence.part(0, sentence.rows[0].start):
         return False
@@ -387,7 +393,7 @@ def _has_whole_names(sentence: _Sentence, subject: Listed) -> bool:
 
 
 def _is_plain(sentence: _Sentence) -> bool:
-    """Return whether each run of names with one value is a plain list that nothing continues."""
+    """Return whether names with the same value form a simple list, with no unread continuation."""
     rows, end = sentence.rows, sentence.start + len(sentence.text)
     before = sentence.part(sentence.start, rows[0].start) if rows else ""
     if before.count("(") > before.count(")"):

@@ -1,4 +1,8 @@
-"""The clauses by which a paper puts units in a cluster, or rates, rewards or blames them."""
+"""Parse Vietnamese clauses that put units in a cluster, or rate, reward or reprimand them.
+
+Example: «Tặng Giấy khen cho Thôn A» gives the value «Giấy khen» to «Thôn A». The parsers return
+a `Given`, or None if the clause gives nothing of their kind.
+"""
 
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
@@ -17,7 +21,7 @@ _BRACKETS = re.compile(r" ?\((?!cơ sở|phân hiệu)[^()]*\)")
 
 
 class Given(NamedTuple):
-    """What a clause gives to units, and the words in it that may name them."""
+    """What a clause gives (`value`), and the part of it that may name the recipients (`whom`)."""
 
     value: str
     whom: str
@@ -103,7 +107,7 @@ _RATES = re.compile(r"(?i)^.*\b(?:công nhận|xếp loại(?: chất lượng)?
 
 
 def rating_in(clause: str) -> Given | None:
-    """Return the one level that a clause gives; not an organisation's own, or an earlier one."""
+    """Return the single rating that a clause gives; not a self-rating or an earlier one."""
     bare = _BRACKETS.sub("", clause)
     levels = [*LEVEL.finditer(bare)]
     if len(levels) != 1 or _NOT_THE_RATING.search(bare):
@@ -148,7 +152,7 @@ _OF_OTHERS = re.compile(r"(?i)\b(?:cụm|khối|kiến nghị|ý kiến|đã)\b"
 
 
 def award_in(clause: str) -> Given | None:
-    """Return the award that a clause grants or proposes, with its giver if that is asked."""
+    """Return the award that a clause grants or proposes, with the issuer that is asked for it."""
     grant = _GRANT.fullmatch(_BRACKETS.sub("", clause))
     if not grant or DENIED.search(grant["before"] + grant["award"]):
         return None
@@ -166,7 +170,7 @@ def award_in(clause: str) -> Given | None:
 
 
 def conclusion_in(clause: str) -> Given | None:
-    """Return the award that the council proposes; its papers also tell what others wished for."""
+    """Return the award that the council itself proposes, ignoring what others asked for."""
     grant = _GRANT.fullmatch(clause)
     return None if grant and _OF_OTHERS.search(grant["before"]) else award_in(clause)
 

@@ -1,8 +1,10 @@
-"""Let a person say what each name in a doubtful list gets (xác nhận danh sách), once per document.
+"""Let a person confirm a doubtful list that was read from sentences (xác nhận danh sách).
 
-Names are numbered, and what they may get has letters: the answer `1a,2d` gives the first name the
-first award, and the second name the fourth. `0` records no row. A name that the ledger lacks is
-edited by an answer of its own. Only a plain list of new units has preset ticks, which `co` accepts.
+There is one question per document. Names are numbered, and their options (such as awards) have
+letters; a "tick" is one such pair. The answer `1a,2d` gives the first name the first award, and
+the second name the fourth. `0` records no row. A name that the ledger lacks is edited by a
+separate answer. Only a plain list of new units has preset ticks, which the answer `co` (yes)
+accepts.
 """
 
 from collections import defaultdict
@@ -25,7 +27,7 @@ _ASKS = "Văn bản ghi gì cho từng đơn vị?"
 
 
 def is_of_one_unit(sheet: Sheet, units: Mapping[str, str]) -> bool:
-    """Return whether a letter's one row is beyond doubt, or it has no row and no two units."""
+    """Return whether a reprimand's rows are certain or, without rows, it has at most one name."""
     prose = sheet.marks.prose or Prose({}, ())
     doubts, names = check_prose(prose, "reprimands", units)
     return not doubts if prose.rows else len({offer.name for offer in names if offer.name}) <= 1
@@ -45,6 +47,7 @@ def confirm_prose_rows(
     ):
         return sheets, []
     digest = sha256(repr((names, [*awards.values()])).encode()).hexdigest()[:6]
+    # The extracted rows are the sheet's last rows, so pair them from the end.
     lines = dict(zip(prose.rows[::-1], sheet.rows[::-1], strict=False))
     choices: list[NameChoice] = []
     preset: list[str] = []
@@ -97,7 +100,7 @@ def confirm_prose_rows(
 def _options(
     offer: OfferedName, subject: Listed, prose: Prose, awards: Mapping[str, str]
 ) -> list[tuple[str, tuple[str, ...]]]:
-    """Return what a name may get: the words for a person, and the cells after the name."""
+    """Return the options for a name, each as its label and the cells that follow the name."""
     if subject == "units":
         roles = product(offer.values, ("", "Trưởng", "Phó"))
         return [(f"{c}: {lead.lower() or 'thành viên'}", (c, lead)) for c, lead in roles]

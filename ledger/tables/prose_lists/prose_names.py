@@ -1,6 +1,7 @@
-"""Find the names that stand in a row within a sentence, without knowing the ledger's units.
+"""Split a run of names in a sentence («Thôn A, Thôn B và Thôn C») without knowing the units.
 
-A name that is cut wrongly is no unit's, so the reader of its table asks about it.
+A "body" is an organisation, and its "kind" is the leading noun, such as thôn (village) or
+trường (school). A wrongly split name matches no unit, so the table's reader asks about it.
 """
 
 from typing import NamedTuple
@@ -55,7 +56,7 @@ _TAIL = re.compile(
     rf"| (?i:(?:phó )?{LEADING}|thành viên$)"
 )
 _GOES_ON = re.compile(rf"(?:và|số|cơ sở|phân hiệu|{_KIND})")
-"""Small words that a name may have after its proper name."""
+"""Lower-case words that may continue a name after its capitalised part."""
 
 
 class NamesInRow(NamedTuple):
@@ -118,7 +119,7 @@ def _belongs_to(piece: str, name: str) -> bool:
 
 
 def _bodies_in_row(names: list[str], tail: str) -> NamesInRow:
-    """Return names that each have more than a kind, with a capital first."""
+    """Build the result: capitalise the names, and drop those that are only a kind, as «thôn»."""
     full_names = (
         name for name in names if not _KINDS.fullmatch(f"{name} ") or name != name.lower()
     )

@@ -1,7 +1,8 @@
-"""Ask about sums that fail (cộng không khớp), at the cell that most likely caused it.
+"""Find the cell that most likely makes a printed sum wrong (cộng không khớp), and ask about it.
 
-That is the cell whose correction fixes most sums and breaks fewest; then one whose figure is out of
-range; then one that differs from its correction by a typo; then the printed sum.
+The suspect is the cell whose correction is in range, and fixes most sums and breaks fewest.
+Ties go to a cell whose value is out of range, then to one that differs from its correction by a
+typo, then to the printed sum.
 """
 
 from collections import Counter, defaultdict
@@ -39,14 +40,14 @@ class Equation(NamedTuple):
     says: str
 
     def mends(self) -> Iterator[tuple[Summand, Decimal]]:
-        """Yield each cell with the figure that would make it hold."""
+        """Yield each cell with the value that it would need for the equation to hold."""
         if self.printed:
             yield self.printed, self.printed.value + self.printed.sign * self.excess
         yield from ((term, term.value - term.sign * self.excess) for term in self.terms)
 
 
 def ask_about_sums(reading: FileReading, equations: Sequence[Equation]) -> None:
-    """Add a question for each wrong cell. Only a page asks: the command has its remarks."""
+    """Ask about each cell that seems wrong. Only a preview page asks; a command just warns."""
     failing = [
         equation
         for equation in equations
@@ -93,7 +94,10 @@ def ask_about_sums(reading: FileReading, equations: Sequence[Equation]) -> None:
 
 
 def likelier(ways: Sequence[Equation], others: Sequence[Equation]) -> Equation:
-    """Return the way to add up a sum that holds, or that a single wrong cell explains best."""
+    """Pick the best of several readings of one sum: one that holds, or that one cell explains.
+
+    A correction that also fixes one of `others` counts for more than a likely typo.
+    """
     mends = {mend for equation in others if equation.excess for mend in equation.mends()}
     return max(
         ways,
@@ -106,6 +110,7 @@ def likelier(ways: Sequence[Equation], others: Sequence[Equation]) -> Equation:
 
 
 def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) -> None:
+    """Ask about a suspect cell, offering `right` as its correction if there is a clear one."""
     cell, figure = f"{letters(term.column)}{term.row}", plain_figure(term.value)
     candidates = {AS_WRITTEN: "Giữ nguyên; sổ tính theo từng dòng"}
     asks = f"{says[0].upper()}{says[1:]}. "

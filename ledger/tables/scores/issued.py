@@ -1,4 +1,4 @@
-"""What the ledger has issued, with which a file of scores is compared."""
+"""Hold the ledger's reference data for reading a file of scores: units, criteria and season."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
@@ -26,13 +26,13 @@ class Issued(NamedTuple):
     years: Sequence[int] = ()
     summing: Callable[[str], Summing | None] = lambda _: None
     layer: str = OWN
-    """Which points are wanted."""
+    """Whose points to read: self-scores or a review's (see `unit_columns.py`)."""
     lines: Layout = SELF_SCORES
     """The columns of a table with one row for each unit and criterion."""
 
 
 def dropped_zero(code: str) -> str:
-    """Return what to add to the error of a code that stands twice, if a spreadsheet may be why."""
+    """Return a hint for a duplicate code such as 1.1, which may have been typed as 1.10; or ""."""
     if not re.fullmatch(r"[0-9]+\.[0-9]", code):
         return ""
     return both(

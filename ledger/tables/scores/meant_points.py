@@ -22,7 +22,7 @@ POSITIVE = both(
 
 
 class Meant(NamedTuple):
-    """Plain points; how they were understood, if not as written; and what is wrong with them."""
+    """Interpreted points, with a remark if they differ from what was typed, or else an error."""
 
     points: Decimal | None
     remark: str = ""

@@ -1,14 +1,14 @@
-"""Read self-scoring forms as people print them (bảng tự chấm điểm): one unit on each sheet.
+"""Read printed self-scoring forms (bảng tự chấm điểm), which have one unit on each sheet.
 
-    sheets + the units' names and criteria -> the same rows as `self_scores.csv`
-
-A form is found by its headings. Its lines are matched with the issued criteria by number and words;
-its totals and the sums of its groups are only compared. Any other row is an error if it has points,
-and is named as left out if it has none. Which unit it is stands in the hidden sheet of our own
-form, in the head of the paper or in the sheet's name; it is asked if none says it, or they differ.
+The result has the same rows as `self_scores.csv`. A "line" is a row with the points of one
+criterion, matched to the ledger's ("issued") criteria by number and name. Totals and group sums
+are only checked. Any other row is an error if it has points, and otherwise reported as left
+out. The unit comes from our hidden sheet, the text above the table or the sheet's name; a
+person is asked if none names it, or they differ. A "layer" is whose points are read: the unit's
+own or a review's. A "ruled" role is one that a person set by hand.
 
 Our own form has a hidden sheet named `thidua`. Column A has a name and column B its value:
-`season`, `cluster`, `unit`, `criteria`, `version`. A line for each level that can be chosen has
+`season`, `cluster`, `unit`, `criteria`, `version`. A row for each level that can be chosen has
 `level` in column A, then the criterion's code, the level's words, and its key as in `measured`.
 """
 
@@ -97,9 +97,9 @@ class PrintedForm:
     alone: bool = False
     unit: str = ""
     is_column: bool = False
-    """Its column of points is settled, as a unit's in a summary is."""
+    """Whether the column of points is already known, as for one unit's column in a summary."""
     note_in: Callable[[SheetRow], str] | None = None
-    """Gives its note in a row, where that has no column of the form's own."""
+    """Returns a row's note, for a form without a note column of its own."""
     criteria: Mapping[str, Criterion] = field(default_factory=dict)
     group: str = ""
     lines: dict[str, ScoreLine] = field(default_factory=dict)
@@ -284,7 +284,7 @@ class PrintedForm:
             self.sums.append((row, criterion.code, True))
 
     def _asked_criterion(self, row: SheetRow) -> Criterion | None:
-        """Return the criterion that a person names for a row which they have ruled a line."""
+        """Ask which criterion a row is, after a person marked it as a line."""
         leaves = {
             code: f"{code}. {printable_excerpt(c.name)}"
             for code, c in self.criteria.items()
@@ -322,7 +322,7 @@ class PrintedForm:
             return in_group[0]
         most = self._figure(row, "max")
         by_maximum = [c for c in by_number if most and c.max == most]
-        if by_maximum and not by_name and self._is_renamed(row, by_maximum[0]):
+        if by_maximum and not by_name and self._is_row_of(row, by_maximum[0]):
             says = f"dòng «{words(self._cell(row, 'name'))}» được đọc là tiêu chí "
             self.reading.remarks.append(
                 f"{says}{by_maximum[0].code} «{by_maximum[0].name}», theo số mục"
@@ -330,8 +330,8 @@ class PrintedForm:
             return by_maximum[0]
         return self._sole_bonus_or_penalty(name)
 
-    def _is_renamed(self, row: SheetRow, criterion: Criterion) -> bool:
-        """Return whether a line with other words is a criterion; a page asks once for all lines."""
+    def _is_row_of(self, row: SheetRow, criterion: Criterion) -> bool:
+        """Return whether a differently worded row is this criterion; a page asks, once for all."""
         name = words(self._cell(row, "name"))
         plain_name = plain(number_and_words(self._cell(row, "number"), name)[1])
         is_same = (
@@ -465,7 +465,7 @@ class PrintedForm:
         self.reading.faults.append(fault)
 
     def _part(self, column: str) -> TablePart:
-        """Return where the cells of a line stand whose points are in some column."""
+        """Return cell locations for error messages, with the points taken from `column`."""
         places = {name: index for name, index in self.header.places.items() if name in _COLUMNS}
         index = self.header.places.get(column, 0)
         places = {**places, "points": index, "code": self.header.places.get("name", 0)}

@@ -1,4 +1,7 @@
-"""Printed sums (dòng tổng, dòng nhóm) are never recorded: they check the lines that were read."""
+"""Parse printed totals and group sums (dòng tổng, dòng nhóm), and word the warnings on them.
+
+Such sums are never recorded; they only check the rows that were read.
+"""
 
 from decimal import Decimal
 from functools import lru_cache
@@ -12,15 +15,15 @@ from ledger.tables.cells import a_measurement, bare_maximum
 from ledger.tables.files.sheets import Cell
 
 DIFFERS = "các dòng cộng lại là"
-"""Stands in the remark on each printed sum that is not that of its lines."""
+"""A phrase in every remark on a wrong printed sum; `is_doubt` searches for it."""
 LOOK_AGAIN = "hãy xem lại"
-"""Stands in every other remark that casts doubt on what was read."""
+"""«Please check»: the phrase that marks any other remark as a warning."""
 _OUT_OF = re.compile(r"/\s*[0-9][^/]*$")
 
 
 @lru_cache(maxsize=4096, typed=True)
 def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
-    """Return a figure that is only compared; None if it is none. `decimal` is the file's mark.
+    """Parse a number for comparing only; None if it is not one. `decimal` is the decimal mark.
 
     >>> figure("1.020"), figure("98/100"), figure("#REF!"), figure("8 điểm/giải 6 điểm/giải")
     (Decimal('1020.00'), Decimal('98.00'), None, None)
@@ -39,7 +42,7 @@ def on_line(sheet: str, line: int, says: str) -> str:
 
 
 def differs(sheet: str, line: int, label: str, printed_sum: Decimal, actual_sum: Decimal) -> str:
-    """Return the remark on a printed sum that is not that of its lines."""
+    """Return the warning that a printed sum differs from the sum of its rows."""
     says = on_line(sheet, line, f"{label} in {viet(printed_sum)}, {DIFFERS} {viet(actual_sum)}")
     row = f"Sheet «{sheet}», row {line}" if sheet else f"Row {line}"
     return both(says, f"{row} has the sum {printed_sum}, but its rows add up to {actual_sum}.")

@@ -1,7 +1,7 @@
-"""Read the reasons (lý do điều chỉnh) in a review with units across.
+"""Read the reasons for changed points (lý do điều chỉnh) in a review with a column per unit.
 
-A unit may have a column of its own for them. Mostly one column serves all, and a cell names the
-units: «MN Hoa Sen: nộp muộn; TH Kim Đồng: bị phê bình».
+A unit may have its own column of reasons. Usually one column serves all, and a cell labels each
+part with a unit's name: «MN Hoa Sen: nộp muộn; TH Kim Đồng: bị phê bình».
 """
 
 from collections import defaultdict
@@ -32,7 +32,7 @@ def heads_reasons(heading: str) -> bool:
 
 
 def reasons_by_unit(cell: str, units: Mapping[str, str]) -> dict[str, str]:
-    """Return each unit's part of a cell; words before any name, or a stranger's, are under "".
+    """Return each unit's part of a cell; text that belongs to no known unit has the key "".
 
     >>> units = {"A": "Thôn Đông", "B": "Thôn Đoài"}
     >>> reasons_by_unit("Thôn Đông: nộp muộn; thiếu ảnh. Thôn Đoài bị phê bình", units)
@@ -104,7 +104,7 @@ class RowReasons:
             for parts in [unit_columns.header.heading(index).split(": ")]
             if IGNORED not in parts and any(map(heads_reasons, parts))
         }
-        """Each with the unit whose own it is, if any."""
+        """Maps each column of reasons to its unit, or to None if it serves all units."""
 
     def of(self, unit: str, row: SheetRow) -> str:
         """Return a unit's reason in a row.

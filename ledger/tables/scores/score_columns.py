@@ -1,8 +1,12 @@
-"""Judge by arithmetic which column has the self-scores (cột điểm tự chấm), in every layout.
+"""Decide which column holds the self-scores (cột điểm tự chấm), by checking its arithmetic.
 
-A heading only proposes a column. It is taken without a question if no other column could be the
-score, and if its figures differ from the maxima and agree with the printed sums. Otherwise a person
-confirms it, unless its heading says «tự chấm» and a page shows the warning before the form.
+A heading only proposes a column. It is accepted without a question if no other column could be
+the score, and if its numbers differ from the maxima and agree with the printed sums. Otherwise
+a person confirms it, unless its heading says «tự chấm» (self-scored) and a page shows the
+warning before the form.
+
+A "line" is a row with the points of one criterion. A "layer" is whose points they are: the
+unit's own or a review's (see `unit_columns.py`). A "place" is a column index.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -54,11 +58,12 @@ class ScoreLine(NamedTuple):
 
 
 class SumRow(NamedTuple):
-    """A row with a printed sum: of a group by its code, or else a total.
+    """A row with a printed sum: of the group with the code `group`, or else a total.
 
-    `scopes` are the lines that it may add up, the likeliest first. A row that is not `sure` only
-    begins like a total: it is one if its figures agree. `summing` is that of the unit's card,
-    where it is known: a sum may also be printed as it counts.
+    `scopes` are the sets of lines that it may add up, the likeliest first. A row that is
+    not `sure` only begins like a total: it is one if its numbers agree. `summing` is how
+    the unit's scorecard adds up, if known, because a sum may be printed after caps or
+    rescaling.
     """
 
     row: SheetRow
@@ -141,12 +146,13 @@ class ScoreSheet:
     across: Mapping[str, int] = field(default_factory=dict)
     """The column of each criterion, where they stand side by side."""
     set_aside: set[int] = field(default_factory=set)
-    """The numbers of the rows whose totals are not those of the lines."""
+    """The numbers of the rows that `set_aside_own_totals` excluded from the checks."""
 
     def set_aside_own_totals(self, layer: str, unit_of: Callable[[SumRow], str]) -> None:
-        """Take out of a review's sums each total of a self-score whose lines it does not have.
+        """Exclude self-score totals from the sum checks if their lines are not being read.
 
-        Such a total goes to the reading's `totals`, with its unit, to be compared with the ledger.
+        A review may repeat such a total. It goes to the reading's `totals`, with its unit, to
+        be compared with the ledger.
         """
         index, decimal = self.header.places["points"], self.reading.answers.decimal
         totals = [
@@ -202,6 +208,7 @@ class ScoreSheet:
     # Which column
 
     def _choose_column(self) -> int | None:
+        """Return the column of scores, asking if in doubt; None if there is none to read yet."""
         header, likeliest = self.header, self.header.places["points"]
         at_most = self._is_maximum(likeliest)
         adds_up = self._adds_up(likeliest, likeliest)
@@ -349,6 +356,7 @@ class ScoreSheet:
         )
 
     def _adds_up(self, index: int, printed_at: int) -> bool:
+        """Return whether the points in column `index` give the sums in column `printed_at`."""
         sure = (sum_row for sum_row in self.sums if sum_row.sure)
         return not any(any(self._differences(sum_row, index, printed_at)) for sum_row in sure)
 
@@ -358,7 +366,7 @@ class ScoreSheet:
         return figure(cell_at(row, index), self.reading.answers.decimal)
 
     def _place(self, line: ScoreLine, index: int) -> int:
-        """Return the column of a line's points: that of its kind, if it is filled."""
+        """Return a line's column: the bonus or penalty column if filled, else its usual one."""
         kind, index = line.criterion.type, self.across.get(line.criterion.code, index)
         kind_index = self.places.get(kind, index) if kind in OUTSIDE else index
         return (
@@ -389,9 +397,10 @@ class ScoreSheet:
         return parts
 
     def equations(self, index: int) -> Iterator[Equation]:
-        """Yield the sums of groups, and then the totals.
+        """Yield an equation for each printed sum: groups first, then totals.
 
-        A total leaves out bonuses and penalties if it then holds, or is off as much as a group.
+        A total is taken to exclude bonuses and penalties if it then holds, or is wrong by the
+        same amount as an earlier sum.
         """
         known_excesses = {_NONE}
         for sum_row in sorted((row for row in self.sums if row.sure), key=lambda s: not s.group):
@@ -424,13 +433,13 @@ class ScoreSheet:
                 yield Summand(self.sheet.name, row.number, place, value, most=most, sign=sign)
 
     def _differences(self, sum_row: SumRow, index: int, printed_at: int) -> Iterator[str]:
-        """Yield a remark for each figure of a sum's row that the lines in a column do not give."""
+        """Yield a remark for each sum in a row that the points in column `index` contradict."""
         return (says for *_, says in self._compare_sums(sum_row, index, printed_at) if says)
 
     def _compare_sums(
         self, sum_row: SumRow, index: int, printed_at: int
     ) -> Iterator[tuple[str, Decimal, Decimal, str]]:
-        """Yield column, figure and right sum of each figure of a sum's row; and any difference."""
+        """Yield (column, printed sum, computed sum, warning or "") for each sum in a row."""
         if sum_row.row.number in self.set_aside:
             return
         scopes = [parts for lines in sum_row.scopes if (parts := self._parts(lines, index))]

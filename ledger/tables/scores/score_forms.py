@@ -1,5 +1,8 @@
 """Find the scores in a file (bảng điểm), whichever layout it has.
 
+A "line" is one unit's points for one criterion; a "summary" is either of the two wide layouts.
+A "layer" is whose points are read: the unit's own or a review's.
+
 | Layout | Read by |
 |---|---|
 | one row for each unit and criterion | `score_lines` |
@@ -129,7 +132,7 @@ def _complete_forms(
 
 
 def _layout(sheets: Sheets, reference: Issued) -> Layout:
-    """Return the table of lines; a column «Tiêu chí» whose cells begin with codes has its codes."""
+    """Return the long layout; «Tiêu chí» is its code column if the cells there begin with codes."""
     below = {word for sheet in sheets.visible for word in _first_words_under_criterion(sheet)}
     if not (
         below and any(c.code in below for unit in reference.units for c in reference.criteria(unit))
@@ -196,7 +199,7 @@ def _has_lines(sheet: Sheet, header: Header, reference: Issued) -> bool:
 
 
 def _is_a_form(sheet: Sheet, header: Header) -> bool:
-    """Return whether each criterion stands once: then units are named for another reason."""
+    """Return whether most criteria appear only once, as in a single unit's form."""
     if "code" not in header.places:
         return False
     codes = Counter(filter(None, column_of(sheet, header, header.places["code"])))
@@ -215,7 +218,7 @@ def _find_forms(sheets: Sheets, but: Container[str], *, guess: bool) -> list[tup
 
 
 def _required_name_column(sheet: Sheet, header: Header, reference: Issued) -> set[str]:
-    """Return the column of names as needed, unless the numbers alone tell the criteria apart."""
+    """Return {"name"} if criterion names are needed, or an empty set if the numbers will do."""
     if "name" in header.places or "number" not in header.places:
         return {"name"}
     codes = {criterion.code for unit in reference.units for criterion in reference.criteria(unit)}
@@ -271,6 +274,7 @@ def _read_summaries(
 def _finish_table(
     reading: TableReading, sheets: Sheets, read_sheets: Container[str], layer: str
 ) -> FileTable:
+    """Report unread sheets and comments, drop duplicate messages, and return the table."""
     if not (reading.taken or reading.faults or layer == REPEATED):
         reading.faults.append(FileFault(sheets.file, 0, "", f"không có {layer} của năm này"))
     others = [sheet for sheet in sheets.sheets if sheet.name not in read_sheets]

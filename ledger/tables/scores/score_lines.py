@@ -1,5 +1,7 @@
 """Read self-scores or a review in the long layout: one row for each unit and criterion.
 
+A "line" is such a row. A "layer" is whose points are read: the unit's own or a review's.
+
 Rows of groups and totals may stand between the lines. They are compared, never recorded.
 """
 
@@ -178,7 +180,7 @@ def _classify_rows(
 
 
 def _total(row: SheetRow, header: Header, scopes: list[list[ScoreLine]]) -> list[SumRow]:
-    """Return a row as a total if it begins like one; a row with a code is judged by its code."""
+    """Return a list with the row as a total, or an empty one; a filled code cell decides alone."""
     unit, code = (cell_at(row, header.places[column]) for column in ("unit", "code"))
     labels = [code] if words(code) and not is_total(unit) else row.cells or ()
     if not any(_BEGINS_A_TOTAL.match(plain(label)) for label in labels):

@@ -1,4 +1,8 @@
-"""Read scores with units down and criteria across (mỗi đơn vị một dòng, mỗi tiêu chí một cột)."""
+"""Read scores with a row per unit and a column per criterion (mỗi đơn vị một dòng).
+
+A criterion may have several columns, one for each "layer": the unit's self-score or a review's
+points (see `unit_columns.py`). Columns of group sums and totals are only checked.
+"""
 
 from collections.abc import Mapping
 from itertools import takewhile
@@ -65,7 +69,7 @@ _TOTAL = "tổng cộng"
 
 
 class UnitRows(NamedTuple):
-    """A header, and for each column its criterion's code, if any, and its further words."""
+    """A header, and for each column its criterion's code (or "") and the rest of its heading."""
 
     header: Header
     columns: Mapping[int, tuple[str, str]]
@@ -73,7 +77,7 @@ class UnitRows(NamedTuple):
 
 
 def unit_rows(sheet: Sheet, reference: Issued) -> UnitRows | None:
-    """Return the columns of such a table; None unless several are single criteria."""
+    """Detect this layout; return None unless columns match at least two ordinary criteria."""
     unit_column = reference.lines.columns[0]
     unit_headings = {"unit": (*_KNOWN["unit"], unit_column.name, *unit_column.headings)}
     header = header_of(sheet, unit_headings, frozenset(unit_headings), guess=True)
@@ -98,6 +102,7 @@ def unit_rows(sheet: Sheet, reference: Issued) -> UnitRows | None:
     for index in range(width_of((upper, *lower))):
         header_cells = [words(cell_at(row, index)) for row in rows]
         first_filled = next((n for n, text in enumerate(header_cells) if text), 0)
+        # Blank upper cells are merged headings, so they inherit the previous column's text.
         texts, code, rest = texts[:first_filled] + header_cells[first_filled:], "", list[str]()
         labels = (
             [ruling] if (ruling := sheet.grid.ruled_columns.get(index)) else [*filter(None, texts)]
@@ -246,8 +251,9 @@ def _places(reading: TableReading, sheet: Sheet, layout: UnitRows, layer: str) -
 def _read_row(
     reading: TableReading, sheet: Sheet, header: Header, row: SheetRow, reference: Issued, unit: str
 ) -> None:
-    """Take a unit's points, and compare its sums. The header has their places by code."""
+    """Read one unit's points and check its sums; `header.places` is keyed by criterion code."""
     criteria, lines = {c.code: c for c in reference.criteria(unit)}, []
+    # A bonus or penalty without a column points past the last one, so it reads as blank.
     blank = {code: len(header.headings) for code, c in criteria.items() if c.type in OUTSIDE}
     places = {**blank, **header.places}
     note = cell_at(row, places.pop("note")) if "note" in places else ""

@@ -1,4 +1,4 @@
-"""The table of self-scores (điểm tự chấm): one line a criterion, of one or many units."""
+"""Define the columns of self-scores (điểm tự chấm) and the headings that offices use for them."""
 
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,9 @@
-"""Find out whose figures a column has: of which unit, and of which layer (tự chấm, thẩm định).
+"""Work out which unit and which layer each column of points belongs to.
 
-The usual summary (bảng tổng hợp) has criteria down, and a column for each unit. A unit's name may
-also stand above several columns, such as «Tự chấm» and «Thẩm định», or below.
+A layer is a stage of scoring: `OWN` is the unit's self-score (tự chấm), and `REVIEWED` the
+review's points (thẩm định). The usual summary (bảng tổng hợp) has a row per criterion and a
+column per unit. A unit's name may also be above or below several columns, one per layer. A
+"bare" heading says only «points», without a layer.
 """
 
 from collections.abc import Mapping
@@ -36,7 +38,7 @@ _LAYERS = {
 }
 OWN, REVIEWED = _LAYERS
 REPEATED = "điểm tự chấm ghi kèm"
-"""The self-scores that stand beside a review. A table need not have them."""
+"""The layer of self-scores that a review repeats beside its own points. They are optional."""
 _OF_OTHERS = re.compile(r"phuc tra|thong nhat|hoi dong|cap tren|tham muu|^diem danh gia$")
 _NO_SCORE = re.compile(r"chenh lech|t[iy] le$|ghi chu|xep (?:thu|hang)|(?:thu )?hang$|s?tt$|ly do")
 _ANY_POINTS = re.compile(r"(?:(?:so|diem|dat|duoc|cham|cua|cac|ten|don vi) ?)*")
@@ -129,15 +131,16 @@ def scored_columns(
 def _ask_about_cross_scoring(
     reading: FileReading, sheet: Sheet, summary: UnitColumns, units: Mapping[str, str]
 ) -> dict[str, int] | None:
-    """Ask whether the columns name those who scored the unit above the table (chấm chéo).
+    """Ask whether the columns are scorers of the one unit named above the table (chấm chéo).
 
-    Return that unit with the chosen column, if any; None if each column has its own unit's points.
+    Return that unit with the chosen column, or {} if none is chosen. Return None if each
+    column has the points of the unit that it names.
     """
     header, across = summary.header, {*summary.units.values()} - {None}
     head = paper_head(sheet, header)
     scored_name = next((match[1] for line in head.lines if (match := _SCORED.search(line))), "")
     unit = unit_in_head([scored_name or head.title], "", units)
-    # Else it only wrote the table.
+    # A unit in the letterhead that also has a column is merely the table's author.
     if not (unit or scored_name) and head.named(units) not in across:
         unit = head.named(units)
     if not (name := units[unit] if unit else scored_name) or across == {unit}:
@@ -180,10 +183,10 @@ def layer_column(
     *,
     is_form: bool = False,
 ) -> int | None:
-    """Return which of some columns has a layer; `columns` has the words that tell them apart.
+    """Return which of `columns` (index to heading) holds a layer's points, or None.
 
-    A page asks wherever another one could be meant, once for all columns with the same words.
-    In a form, a bare «Điểm» is no review unless the title says so.
+    A page asks whenever another one could be meant, once for all columns with the same
+    heading. In a form, a bare «Điểm» (points) is not a review unless the title says so.
     """
     wanted_layer, is_page = OWN if layer == REPEATED else layer, bool(reading.answers.preview)
     layer_columns = [index for index, says in columns.items() if wanted_layer in layers_in(says)]

@@ -1,4 +1,10 @@
-"""Classify each column of a summary (bảng tổng hợp): a total, a group, a rank, an award."""
+"""Classify each column of a summary (bảng tổng hợp): a total, a group, a rank, an award.
+
+A summary has one row of points per unit. A "layer" is a stage of scoring (see `LAYERS`), a
+"group" is a group of criteria, and a "block" is a merged heading above several columns. A
+"ruling" is a person's correction of a heading. `header.places` holds column indexes, but the
+kind `place` means a possible rank; `most` is a maximum.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -19,7 +25,7 @@ from ledger.tables.shorthand import AWARD_BEGINS
 from ledger.tables.summary.contents import corner_of, counts_places, has_figures
 
 Declared = Mapping[re.Pattern[str], str]
-"""By a pattern of the plain heading: a layer, `sum`, or the name of a column with words."""
+"""Maps a pattern for a normalised heading to its meaning: a layer, `sum`, or a column name."""
 FigureKind = Literal[
     "total", "subtotal", "part", "bonus", "penalty", "percent", "maximum", "place", "other"
 ]
@@ -158,7 +164,7 @@ class SummaryColumns(NamedTuple):
 
     header: Header
     sums: Mapping[int, tuple[str, str | None]]
-    """Heading of the group, and the layer, of each column that a scorecard has a sum for."""
+    """Maps each column that is comparable with a scorecard's sums to its group and layer."""
     figures: dict[int, FigureColumn]
 
     def all_of(self, column: str) -> tuple[int, ...]:
@@ -186,10 +192,10 @@ def one_line(*cells: Cell) -> str:
 def summary_columns(
     sheet: Sheet, extra_columns: Declared | None = None, *, guess: bool = False
 ) -> SummaryColumns | None:
-    """Return the columns of a sheet with units and sums; None if it has no such header.
+    """Classify the columns of a sheet with units and sums; None if it has no such header.
 
-    Unless further columns are `extra_columns`, it must have a rank or several layers of points.
-    `guess`: no heading need be known.
+    `extra_columns` adds headings to recognise. Without it, the sheet must have a rank or
+    several layers of points. With `guess`, no heading need be known.
     """
     known_headings, layers = {**_KNOWN}, dict[str, str | None](_BY_WORDS | _WHOLE)
     rows, extra_columns = (sheet.rows[:LOOKED_AT], extra_columns) if extra_columns else ((), {})
@@ -325,9 +331,10 @@ def _with_rows_below(
 
 
 def _with_crossed_awards(sheet: Sheet, header: Header) -> Header:
-    """Return the header with all columns of awards; one with crosses may have its award's name.
+    """Return the header with all award columns, including tick columns headed by an award's name.
 
-    Words under the heading of ranks are grades, and figures under that of awards are points.
+    A rank column that holds words becomes the grade; an award column with numbers is
+    points.
     """
     awards = {
         index
@@ -407,7 +414,7 @@ def _figure_columns(
 
 
 def _kind(heading: str, cells: Sequence[str], *, is_after: bool) -> FigureKind:
-    """Return the kind of a column called neither a total, nor a bonus or a penalty."""
+    """Classify a column that is no total, bonus or penalty; `is_after`: it follows the sums."""
     if _A_MAXIMUM.fullmatch(plain(heading)):
         return "maximum"
     if _A_PLACE.search(heading) or counts_places(cells):
@@ -447,7 +454,7 @@ def rank_in(text: str) -> Decimal | None:
 def _bracketed_maxima(sheet: Sheet, header: Header) -> dict[int, Decimal | None]:
     """Return the maxima that end headings, as in «Kinh tế (60)».
 
-    Numbers that count the columns are none; nor is one that most rows exceed.
+    Consecutive numbers only label the columns; a number that most rows exceed is no maximum.
     """
     texts = (one_line(header.blocks.get(index, ""), h) for index, h in enumerate(header.headings))
     ends = {index: end[1] for index, text in enumerate(texts) if (end := _IN_BRACKETS.match(text))}

@@ -19,9 +19,10 @@ _NEAR_A_THOUSAND = 200
 
 
 def corner_of(sheet: Sheet) -> tuple[int, int] | None:
-    """Return the header's place among the rows, and the column of units; None: it is no table.
+    """Guess the header's row index and the unit column from the cells; None if it is no table.
 
-    Units are the first column of words that differ from row to row, and names rather than codes.
+    Units are the first column of words that differ from row to row, and names rather than
+    codes.
     """
     rows = [
         {index: text for index, text in enumerate(map(words, row.cells or ())) if text}
@@ -58,14 +59,14 @@ def has_figures(column: Sequence[str]) -> bool:
 
 
 def counts_places(column: Sequence[str]) -> bool:
-    """Return whether a column has nearly all numbers from 1 to the count of its figures."""
+    """Return whether a column looks like ranks: nearly all of 1 to n, for its n numbers."""
     figures = [text for text in column if text[:1].isdigit()]
     places = {*figures} & {*map(str, range(1, len(figures) + 1))}
     return len(figures) >= _FEWEST_RANKS and "1" in places and len(places) >= len(figures) * 0.8
 
 
 def decimal_mark(column: Sequence[str]) -> str:
-    """Return the mark by which a figure such as 1.005 is of the size of the others in its column.
+    """Guess the decimal mark that makes a number such as 1.005 similar in size to its column.
 
     >>> decimal_mark(["1.005", "987"]), decimal_mark(["7.464", "7.3"]), decimal_mark(["1.000"])
     (',', '.', ',')

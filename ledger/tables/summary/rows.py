@@ -1,7 +1,9 @@
-"""Read a cluster's summary (bảng tổng hợp điểm): one row a unit, with sums and no criteria.
+"""Read a cluster's summary (bảng tổng hợp điểm): a row per unit, with sums but no criteria.
 
-Its figures are sums of groups, so they can never be the points of another table's lines.
-A cell with a figure that is not read is named, with the reason.
+Its numbers are totals or sums of groups, so they are never read as points of single criteria.
+Every number that is not read is reported with a reason. A "layer" is a stage of scoring, such
+as self-score or review. "Feet" are footer rows, such as totals or averages. To read `freely` is
+to accept unknown headings, and numbers that are not points.
 """
 
 from collections import Counter
@@ -88,7 +90,7 @@ class SummaryTable:
     """The decimal mark of each column whose figures are only checked, and need not be points."""
 
     def why_left(self, index: int) -> str:
-        """Return the reason under which the figures of a column that is no sum are `unread`."""
+        """Return the reason to report for skipping a column that is not a sum."""
         heading = one_line(self.columns.header.heading(index))
         return f"cột «{heading or letters(index)}» không có trong các số đối chiếu"
 
@@ -102,15 +104,15 @@ class SummaryRow:
     unit: str
     cluster: str
     figures: dict[int, Decimal] = field(default_factory=dict)
-    """By the column's place; the rank is among them."""
+    """The row's numbers, including its rank, by column index."""
     broken: dict[int, FileFault] = field(default_factory=dict)
     """The cells that should have a figure, and cannot be read."""
     words: dict[str, tuple[int, str]] = field(default_factory=dict)
-    """Place and text of its `award`, `grade` and `reason`, if it has any."""
+    """Column index and text of its `award`, `grade` and `reason`, if it has any."""
     texts: dict[int, str] = field(default_factory=dict)
     """The other filled cells, and the ranks as they are written."""
     decimals: dict[int, int] = field(default_factory=dict)
-    """How many decimals each figure has that is typed as text with some."""
+    """The number of decimals of each number that was typed as text, by column index."""
     percentages: frozenset[int] = frozenset()
     """The figures that are written with a per cent sign."""
 
@@ -119,7 +121,7 @@ class SummaryRow:
         return self.words[column][1] if column in self.words else ""
 
     def place(self, index: int) -> str:
-        """Return one of its cells in words."""
+        """Return the location of one of its cells, for messages."""
         sheet = self.table.sheet.name
         return (
             f"trang «{sheet}», ô {letters(index)}{self.number}" if sheet else f"dòng {self.number}"
@@ -144,7 +146,7 @@ class SummaryRow:
 
 @dataclass(slots=True)
 class ClusterSummary:
-    """What a summary has. `unread` has the place of each figure that is no sum, by the reason."""
+    """The contents of a summary. `unread` maps a reason to the locations skipped for it."""
 
     tables: list[SummaryTable] = field(default_factory=list)
     rows: list[SummaryRow] = field(default_factory=list)
@@ -187,7 +189,7 @@ class ClusterSummary:
                 grid.meanings[columns.header.places[REASON]] = "Lý do"
 
     def leave(self, place: str, reason: str) -> None:
-        """Name a cell that is not compared."""
+        """Report a location as not compared, for a reason."""
         self.unread.setdefault(reason, []).append(place)
 
 
@@ -221,7 +223,7 @@ def whole_summary(
 
 
 def summary_on_page(table: TableReading, extra_columns: Declared) -> ClusterSummary | None:
-    """Return a summary with its reasons, and add its questions to the table; one sum will do."""
+    """Read a summary with its reasons, adding its questions to `table`; one sum is enough."""
     asking = TableReading(table.layout, table.file, table.answers)
     asking.years = table.years
     if summary := _read_meant_rows(asking, table.sheets, {**extra_columns, **WITH_REASONS}):
@@ -360,7 +362,7 @@ def _set_aside_foot_rows(summary: ClusterSummary, table: SummaryTable) -> None:
 
 
 def _sums_up(row: SummaryRow, above: Sequence[SummaryRow]) -> bool:
-    """Return whether a row has the highest, lowest, mean or sum of nearly every column above it."""
+    """Return whether nearly all of a row's numbers are the max, min, mean or sum of those above."""
     hits: Counter[int] = Counter()
     for index, figure in row.figures.items():
         figures = [other.figures[index] for other in above if index in other.figures]
@@ -431,7 +433,7 @@ def _rows(
 
 
 def _is_foot(name: str, row: SheetRow, columns: SummaryColumns) -> bool:
-    """Return whether a row has the others' sums or means. A ward may be called Bình Quân."""
+    """Return whether a row is a total or average. A numbered «Bình Quân» (average) is a ward."""
     is_counted = any(is_figure(cell_at(row, index)) for index in (0, *columns.all_of("rank")))
     return is_total(name) or (bool(_NO_UNIT.fullmatch(plain(name))) and not is_counted)
 
@@ -488,7 +490,7 @@ def _read_row(
 
 
 def _read_figure(row: SummaryRow, index: int, cell: Cell, answers: Answers) -> str:
-    """Take a figure or a rank; return why it cannot be read, if so."""
+    """Store a cell's number or rank in the row; return the error message, or "" on success."""
     column = row.table.columns.figures.get(index)
     mark = row.table.marks.get(index)
     text = one_line(cell)
@@ -513,7 +515,7 @@ def _read_figure(row: SummaryRow, index: int, cell: Cell, answers: Answers) -> s
 def _read_words(row: SummaryRow, sheet_row: SheetRow) -> list[int]:
     """Take a row's award, grade and reason; return their columns.
 
-    A cross means its heading. In a table without a column of awards, the notes may have them.
+    A tick («x») means the award in its heading. Without an award column, a note may name one.
     """
     columns = row.table.columns
     text_columns = {
