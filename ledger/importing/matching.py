@@ -1,8 +1,10 @@
-"""Decide which recorded fact a row of a file is, and whether it is the same, changed or gone.
+"""Match the rows of an imported file with what the ledger has, and classify each row.
 
-Every importer describes its rows and the ledger's facts as values by label, and asks here. `pair`
-finds the fact of a row whose identifying cells may have been corrected. `compare` then sorts the
-rows. Where the ledger and the file disagree and neither is plainly newer, `goes_by_file` asks.
+A fact is something that the ledger has recorded, such as one adjustment. Every importer
+describes its rows and the facts as values by label. `pair` finds the fact of a row even if
+its identifying cells were corrected. `compare` classifies the rows as same, changed or new.
+If ledger and file disagree and neither is plainly newer, `goes_by_file` asks the user.
+A load is one import of a folder; an act is a command that somebody ran.
 """
 
 from collections import defaultdict, deque
@@ -82,10 +84,10 @@ def compare[K: Hashable](
 def pair[K: Hashable, F: Hashable](
     rows: Mapping[K, Sequence[Hashable]], facts: Mapping[F, Sequence[Hashable]]
 ) -> dict[K, F]:
-    """Pair rows and facts, each at most once, by the marks that they share.
+    """Pair rows and facts, each at most once, by the marks (match keys) that they share.
 
-    Each has its marks from the most telling to the least; None matches nothing. All first marks are
-    tried before any second one, so a weak likeness never takes the fact of another row.
+    Each lists its marks from the strongest to the weakest; None matches nothing. All first
+    marks are tried before any second one, so a weak match never takes another row's fact.
 
     >>> pair({"new": [1, "x"], "kept": [2, "x"]}, {"a": [2, "x"], "b": [3, "x"]})
     {'kept': 'a', 'new': 'b'}
@@ -137,7 +139,7 @@ def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:
 
 
 def same_issuer(document: DocumentRef, other: DocumentRef) -> bool:
-    """Return whether two documents may be of one body, however its name is spelt or shortened."""
+    """Return whether two documents may have one issuer, however it is spelt or shortened."""
     return same_paper(
         *(DocumentRef(printed="?", issuer=paper.issuer) for paper in (document, other))
     )
@@ -173,10 +175,11 @@ def was_loaded(event: AnyRecorded) -> bool:
 
 
 def goes_by_file(reading: FileReading, fault: FileFault, correcting: str | None) -> bool | None:
-    """Ask whether to void what the files no longer list, and to record again what was voided.
+    """Ask the user whether the files (True) or the ledger (False) are right.
 
-    While that is unanswered, or the reason for it is missing, add the question to the faults and
-    return None.
+    Going by the files voids what they no longer list, and records again what was voided. It
+    needs the reason `correcting`. If the answer or that reason is missing, this adds a fault
+    to `reading` and returns None.
     """
     if not correcting and (BY_FILE, YES) in reading.answers.chosen:
         remedy = both("nạp lại kèm lý do thay (--correct)", "--correct REASON, to go by the files")
@@ -192,9 +195,9 @@ def goes_by_file(reading: FileReading, fault: FileFault, correcting: str | None)
 
 
 def voided_on_purpose(history: Sequence[AnyRecorded]) -> frozenset[int]:
-    """Return the positions of a stream's events that an act voided or corrected.
+    """Return the positions of a stream's events that somebody voided or corrected by a command.
 
-    That leaves out what a load replaced, and what only fell with another event.
+    This excludes events that a load replaced, or that were only voided along with another.
     """
     declarations = (event for event in history if isinstance(event.facts, EnteredInError))
     deliberate = (e for e in declarations if not was_loaded(e) and (e.corrects or not e.causation))

@@ -1,4 +1,8 @@
-"""Check a regulation's file: every fault at once, then notes, then its worked cases."""
+"""Validate the TOML file of a regulation (an office's scoring and award rules).
+
+The check reports every fault at once, adds advisory notes, and runs the file's worked cases:
+examples with expected answers, which test the rules.
+"""
 
 from hashlib import sha256
 from typing import Any, NamedTuple, get_origin
@@ -35,10 +39,10 @@ _LISTS = frozenset(
 
 
 class CheckedRegulation(NamedTuple):
-    """What the check found. `rules` is None if a fault lies outside the worked cases.
+    """The result of a check. `rules` is None if a fault lies outside the worked cases.
 
-    `text` is the file as far as it could be decoded. `notes` refuse nothing. A case that does not
-    come out is among `cases` and among `faults`.
+    `text` is the file as far as it could be decoded. `notes` are advice, and do not block
+    issuing. A worked case that fails is in both `cases` and `faults`.
     """
 
     text: str
@@ -126,7 +130,7 @@ def _cut_to_limits(tables: dict[str, Any], faults: FaultList) -> None:
 
 
 def _build_regulation(tables: dict[str, Any], digest: str, faults: FaultList) -> Regulation | None:
-    """Return the regulation as a ledger will read it; its own types have the last word."""
+    """Build the regulation as a ledger would. If the model refuses, add faults and return None."""
     if faults.faults:
         tables = {**tables, "cases": ()}
     try:

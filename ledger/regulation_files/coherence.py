@@ -1,6 +1,10 @@
-"""Compare the tables of a file with each other: codes that are named, order, days that exist.
+"""Check that the tables of a regulation's TOML file are consistent with each other.
 
-The tables have lost their faulty values, so any key may be missing.
+For example, a cited clause must exist, thresholds must fall from row to row, and dates must
+be real. A level is an award or a grade. A ground is a circumstance that limits awards, such
+as a disciplinary measure. A tariff is a standard deduction, and a lead is a notice period.
+
+Faulty values were removed from the tables beforehand, so any key may be missing.
 """
 
 from calendar import monthrange
@@ -24,11 +28,12 @@ Table = Mapping[str, Any]
 _CODE = "chỉ dùng chữ không dấu, số và dấu gạch, tối đa 64 ký tự"
 _SHARE = re.compile(r"[0-9]{1,3}(/[1-9][0-9]{0,2}|(\.[0-9]{1,2})?%?)")
 _MANY = 10_000
+"""A large number of units, on which a share is tried to see that it lies between 0 and 1."""
 _LEAP_YEAR = 2028
 _HUNDRED = 100
 _LONGEST_LEAD = 180
 _LONGEST_CONDITION = 40
-"""The answer on a condition stores its code as it stores the id of a clause."""
+"""The longest code of a condition, as its answer stores it in the same way as a clause's id."""
 _UNIQUE_KEYS = {
     "clauses": ("id",),
     "party_levels": ("code",),
@@ -49,7 +54,7 @@ _ABOVE_ZERO = frozenset(
 
 
 def check_coherence(tables: Table, faults: FaultList) -> None:
-    """Add every fault that lies between values."""
+    """Add a fault for each inconsistency between values."""
     _check_identity(tables, faults)
     _check_topics(tables, faults)
     clauses = {
@@ -74,7 +79,7 @@ def check_coherence(tables: Table, faults: FaultList) -> None:
 
 
 def _rows(tables: Table, *names: str) -> Iterator[tuple[Path, Table]]:
-    """Yield the tables of these names, lists row by row, each with its place."""
+    """Yield (path, row) for each row of the named tables. A plain table counts as one row."""
     for name in names:
         value = tables.get(name)
         if isinstance(value, dict):
@@ -93,7 +98,7 @@ def _check_reference(
     code: str | None,
     faults: FaultList,
 ) -> None:
-    """Find a clause, award or grade that is named and not there, unless its own row is faulty."""
+    """Add a fault if `code` names no clause, award or grade, unless a faulty row may define it."""
     if code is None or code in known_codes:
         return
     table_names, key = (("clauses",), "id") if kind == "clauses" else (("awards", "grades"), "code")

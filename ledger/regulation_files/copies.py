@@ -1,4 +1,7 @@
-"""A start for an office's own file: a copy of an example, a shipped or an issued regulation."""
+"""Copy an existing regulation under a new id, as the starting point for an office's own file.
+
+The source is an example, a regulation built into the program (shipped), or an issued one.
+"""
 
 import tomllib
 from collections.abc import Mapping
@@ -24,8 +27,9 @@ def examples() -> Mapping[str, str]:
 def copy_of(rules: Regulation, text: str | None, new_id: str) -> str:
     """Return an office's file with the same rules under a new id.
 
-    The `text` of an example or an issued regulation keeps its comments, and loses `replaces`. A
-    shipped regulation has none to give: it is written anew, with what its companion files say.
+    The `text` of an example or an issued regulation keeps its comments, and loses `replaces`.
+    A shipped regulation's text is not reused: the file is generated from its rules, including
+    what its companion files say.
     """
     if text is None or rules.is_shipped:
         return to_toml(
@@ -37,6 +41,7 @@ def copy_of(rules: Regulation, text: str | None, new_id: str) -> str:
     tables.pop("replaces", None)
     copy = re.sub(r"(?m)^id *= *[^\s#]+", lambda _: f"id = {toml_value(new_id)}", text, count=1)
     copy = re.sub(r"(?m)^replaces *=.*\n", "", copy, count=1)
+    # Editing the text keeps its comments. If that did not give the intended data, regenerate it.
     return copy if tomllib.loads(copy.removeprefix("\ufeff")) == tables else to_toml(tables)
 
 

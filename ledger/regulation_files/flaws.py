@@ -1,4 +1,7 @@
-"""What is wrong in a regulation's file, and where."""
+"""Collect and word the faults found in a regulation's TOML file.
+
+A fault's place is its path of table, row and key, such as `("awards", 0, "code")`.
+"""
 
 from collections.abc import Collection, Mapping
 from difflib import get_close_matches
@@ -42,7 +45,10 @@ class FaultList:
         self._places: set[Path] = set()
 
     def add(self, says: str, *path: str | int, line: int = 0) -> None:
-        """Add a fault. TooManyFaultsError: that was the last one."""
+        """Add a fault. Without `line`, it is dropped if one at or above its path exists.
+
+        Raises TooManyFaultsError once there are `MOST` faults.
+        """
         if not line and self.covers(*path):
             return
         if path:

@@ -1,6 +1,7 @@
-"""Rules that a file may state and that do nothing, because of what else it says or lacks.
+"""Find the rules in a regulation's file that have no effect, given what else it says or lacks.
 
-They are no faults: the letter may well have them. The summary lists each of them.
+An example is a term of office for cluster heads in a regulation that has no heads. They are
+not faults, since the signed document may well contain them. The summary lists each of them.
 """
 
 from collections.abc import Iterator

@@ -1,7 +1,7 @@
-"""Published regulations (quy định đã công bố): what an office hands to the ledgers beside its own.
+"""Share a regulation with other offices' ledgers by publishing it (quy định đã công bố).
 
-No ledger reads another. The operator puts a regulation into a directory that all of them may read,
-as one JSON file named after its id.
+No ledger reads another. The operator puts a regulation into a directory that all of them may
+read, as one JSON file named after its id.
 """
 
 from hashlib import sha256
@@ -29,7 +29,7 @@ class Publication(Value):
 
 
 def publish(directory: Path, publication: Publication) -> None:
-    """Offer a regulation, or mend its damaged copy. Refused: another one is offered by its id."""
+    """Publish a regulation, or repair its damaged copy. Raises Refused if another has its id."""
     file = directory / f"{publication.id}.json"
     if (existing := _read(file)) and existing.digest != publication.digest:
         raise Refused(f"{existing.source} đã công bố một quy định khác với mã {existing.id}")
@@ -37,7 +37,10 @@ def publish(directory: Path, publication: Publication) -> None:
 
 
 def withdraw(directory: Path, publication: Publication) -> None:
-    """Stop offering a regulation; who took it over keeps it. Unknown: it is not offered."""
+    """Stop publishing a regulation; ledgers that took it over keep it.
+
+    Raises Unknown if it is not published.
+    """
     file = directory / f"{publication.id}.json"
     if not file.exists() or (_read(file) or publication).digest != publication.digest:
         raise Unknown(f"quy định {publication.id} của sổ này chưa được công bố")

@@ -1,7 +1,8 @@
-"""Compare each value of a file with the type of its field, and say in Vietnamese what would fit.
+"""Type-check each value in a regulation's TOML file, and say in Vietnamese what would fit.
 
-Pydantic accepts more than a file may hold ("true" in quotation marks, an inexact 94.99), and stops
-at the first fault of a union. So the models' annotations are followed here.
+Pydantic accepts more than a file may hold ("true" in quotation marks, an inexact 94.99), and
+stops at the first fault of a union. So this module walks the models' annotations itself.
+Marks are a field's constraints, such as `ge` or `pattern`; codes are its `Literal` values.
 """
 
 from collections.abc import Mapping, Sequence
@@ -24,7 +25,7 @@ from ledger.rulebook.regulation import FRACTION, AwardRule
 from ledger.text.damage import damage_typed
 
 SHIPPED_ONLY = frozenset({"construction", "readings", "source", "digest"})
-"""Keys that only the files of the program have."""
+"""Keys that only the regulations built into the program may have."""
 _PARAGRAPHS = frozenset({"text", "purpose", "subject"})
 _MAY_BE_EMPTY = frozenset({"text", "label", "author", "signer", "purpose", "award", "grade"})
 _NUMBER = re.compile(r"-?[0-9]{1,6}(\.[0-9]{1,2})?")
@@ -74,7 +75,7 @@ def sound_part(model: type[BaseModel], table: object, path: Path, faults: FaultL
 
 
 def add_refused(invalid: ValidationError, path: Path, faults: FaultList) -> None:
-    """Add what a model refused of a table that looked sound: its own types have the last word."""
+    """Add Pydantic's errors as faults: it may refuse a table that passed the checks here."""
     for error in invalid.errors():
         says = error["msg"] if error["type"] == "invalid" else "giá trị này không dùng được"
         faults.add(says, *path, *error["loc"])
@@ -82,7 +83,7 @@ def add_refused(invalid: ValidationError, path: Path, faults: FaultList) -> None
 
 @cache
 def _unwrap_annotation(hint: Any) -> tuple[Any, tuple[Any, ...], tuple[object, ...]]:  # noqa: ANN401 — any annotation
-    """Return a type without None, the codes that may stand in its place, and its marks."""
+    """Split an annotation into its main type, its `Literal` alternatives and its constraints."""
     if get_origin(hint) is Annotated:
         inner, *marks = get_args(hint)
         kind, codes, inner_marks = _unwrap_annotation(inner)

@@ -27,7 +27,7 @@ _DEEPEST = 40
 _DOTTED = re.compile(rf"(?:\.[^.,=]*+){{{_DEEPEST}}}")
 _UNREADABLE = (ValueError, RecursionError)
 _MOST_VALUES = 30_000
-"""More than 2,000 clauses and 500 cases need; it bounds the time of the check."""
+"""Bounds the time of the check. It is enough for 2,000 clauses and 500 worked cases."""
 
 
 class _Statement(NamedTuple):
@@ -135,7 +135,7 @@ class _Reader:
 
 
 def _statements(text: str) -> Iterator[_Statement]:
-    """Yield the statements; a long text and a list that is still open go on in the next lines."""
+    """Yield the statements. A triple-quoted string or an unclosed list spans several lines."""
     line, counted_to, end = 1, 0, 0
     while line_match := _FILLED_LINE.search(text, end):
         start, end = line_match.span()
@@ -184,7 +184,7 @@ def _try_parse(statement: str) -> dict[str, Any] | None:
 
 
 def _open_table(tables: dict[str, Any], place: Path) -> dict[str, Any]:
-    """Return the table at a place, made if need be; a spare one if something else stands there."""
+    """Return the table at a path, creating it if needed; a throwaway one if the path is taken."""
     table: Any = tables
     for step, following in zip(place, (*place[1:], None), strict=False):
         kind = list if isinstance(following, int) else dict

@@ -1,6 +1,7 @@
-"""The summary of a regulation in an official's words, to be held against the letter.
+"""Describe a regulation's rules in Vietnamese prose, for comparison with the signed document.
 
 Every regulation gives the same sections in the same order, so two can be laid side by side.
+`_SECTIONS` lists them. Each has a generator of sentences, paired with their clauses' ids.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -501,4 +502,4 @@ _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ..
         None,
     ),
 )
-"""Key, title, sentences, and what follows from silence; None: an empty section says nothing."""
+"""Each section's key, title, generator, and the text (or None) to show if it has no sentences."""

@@ -1,6 +1,9 @@
-"""Worked cases (trường hợp tính thử): facts and the right answer, worked by hand from the letter.
+"""Run the worked cases (trường hợp tính thử) in a regulation's file, which act as its tests.
 
-Each kind of case calls the pure rule that a season uses. Only what a case expects is compared.
+A case gives inputs and the answer (`expect`) that its author worked out by hand from the
+signed document, such as «6 of 9 members present is a quorum». Each kind of case calls the
+same pure rule that a season uses. Only the parts that a case expects are compared.
+Each `_Of…` model is the `expect` table of one kind. Grounds are sentences explaining an answer.
 """
 
 from collections import Counter

@@ -1,6 +1,9 @@
-"""Read the documents that a cell's note (ghi chú) cites, and the points that it states for each.
+"""Extract from a spreadsheet note (ghi chú) the documents that it cites, and the points for each.
 
-An amount that could belong to several documents, or to another matter, is given to none.
+«Trừ 5 điểm theo CV 305/UBND-VP» gives the document (paper) 305/UBND-VP the amount 5. The note
+is split into tokens, which are document numbers and amounts, and into clauses and sentences.
+Each amount is then paired with a neighbouring document, its owner. An amount that could
+belong to several documents, or to another matter, is given to none: it is loose.
 """
 
 import unicodedata
@@ -21,7 +24,7 @@ _NUMBER = re.compile(
     r"((?:\d{4}/)?(?:[A-ZĐ]|(?=[a-zđ]+-[a-zđ]))\w*"
     r"(?:(?:[/&-]|\.(?=[A-ZĐ]{2}))(?!\d+(?:[.,]\d+)? ?(?:đ|điểm)\b)\w+)*)"
 )
-"""As in 305/UBND-VP. All other patterns are for text without marks, in lower case."""
+"""A document number, such as 305/UBND-VP. Most other patterns expect lower case, no diacritics."""
 _PAPER = r"(?:van ban|cong van|thong bao|cv|vb|tb)"
 _DAY = re.compile(r"\b\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}\b|\b(?:ngay|thang) \d+(?:[/.-]\d+)?")
 _FIGURE = re.compile(
@@ -53,9 +56,10 @@ _Span = tuple[int, int | None]
 
 @dataclass
 class Mention:
-    """A document in a note: its number as `numbers_cited` has it, or without a symbol.
+    """A document that a note cites.
 
-    `is_spared`: the note says that it costs nothing, or gives its `amount` back.
+    `number` is in the form that `numbers_cited` gives, or lacks the symbol. `is_spared` means
+    that the note says no points are deducted for it, or that its `amount` is given back.
     """
 
     number: str
@@ -69,7 +73,11 @@ class Mention:
         return not _NO_REPRIMAND.search(self.number)
 
     def may_cost(self, cut: Decimal) -> bool:
-        """Return whether a cut can be for it; words that spare it may be about something else."""
+        """Return whether a deduction of `cut` points can be for this document.
+
+        Even a spared one can if its sentence states a deduction, as the sparing words may be
+        about something else.
+        """
         is_stated = (
             self.amount and self.amount <= cut and _DEDUCTED.search(fold_marks(self.sentence))
         )
@@ -137,6 +145,7 @@ def parse_note(note: str) -> CellNote:
     owners = _owners(tokens, masked_text, clause)
     token_indexes = {token: n for n, token in enumerate(tokens)}
     owning = {*owners.values()}
+    # An amount is withdrawn if the next document beyond its owner has none, and may share it.
     for amount, paper in [*owners.items()]:
         offset = token_indexes[paper] + (1 if amount < paper else -1)
         rival = tokens[offset] if 0 <= offset < len(tokens) else None
@@ -146,6 +155,7 @@ def parse_note(note: str) -> CellNote:
             owning.remove(owners.pop(amount))  # «305 và 412 (trừ 7 điểm)»
         else:
             papers[paper].amount = Decimal(amount.value)
+    # An amount «for each document» (mỗi văn bản) goes to those that have none of their own.
     for amount in per_paper_amounts:
         sentence_papers = in_sentence.pop(sentence[amount], [])  # a sentence's first amount counts
         targets = sentence_papers if sentence_papers[1:] or len(per_paper_amounts) > 1 else papers
@@ -243,6 +253,7 @@ def _owners(
             pairs.append((is_apart, (amount is left) != leads, amount, paper))
     owners: dict[_Token, _Token] = {}
     owning: set[_Token] = set()
+    # Pairs within one clause come first, then those in the clause's order of amount and document.
     for *_, amount, paper in sorted(pairs):
         if amount not in owners and paper not in owning:
             owners[amount] = paper

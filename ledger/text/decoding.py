@@ -15,12 +15,13 @@ UTF8 = both(
 
 _ENCODINGS = ["utf_8", "cp1258", "utf_16", "utf_16_le", "utf_16_be", "utf_32"]
 _MOSTLY = 10
+"""Windows-1258 is accepted if it gives at least this many valid words for each invalid one."""
 
 
 def decode(raw: bytes) -> tuple[str, str | None]:
-    """Return a file's text, and a remark if its code page had to be recognised.
+    """Return a file's text, and a remark if it is in the old code page Windows-1258.
 
-    UnreadableFile: it is no text, or its code page is not certain.
+    Raises UnreadableFile if it is not text, or its code page is not certain.
     """
     # No threshold: odd characters are reported later, with their cell.
     matches = from_bytes(raw, cp_isolation=_ENCODINGS, threshold=inf)

@@ -1,7 +1,11 @@
-"""Match a name in a file to a unit (tên đơn vị). Marks belong to a name: Thạnh is not Thành.
+"""Match a name that is written in a file to one of the known units (tên đơn vị).
 
-An exact name wins. Text without any marks matches if only one unit fits. Anything else is at most
-a suggestion. Case, signs, the form of Unicode and the place of a tone (Hoà, Hòa) do not matter.
+An exact name wins. Diacritics (marks) are significant: Thạnh is not Thành. Text without any
+marks matches if only one unit fits. Anything else is at most a suggestion. Case, punctuation,
+the Unicode form and the position of a tone (Hoà, Hòa) do not matter.
+
+In «UBND phường Mẫu», «UBND» is the body and «phường» the kind; both may be left out. A
+spelling (`spelt`) is a name normalised by `spelling`. Idle words, such as «số», are optional.
 """
 
 import unicodedata
@@ -22,7 +26,7 @@ _BODY = re.compile(
     r"(?:(?:to chuc (?:co so )?dang|dang (?:bo|uy)|chi bo|ubnd|uy ban nhan dan"
     r"|nhan dan (?:va )?can bo|can bo (?:va )?nhan dan) (?=\w))*"
 )
-"""What kind of body it is, or whose party organisation: offices write it or leave it out."""
+"""Optional prefixes that name a unit's organ, such as «UBND» or «Chi bộ» (party cell)."""
 _PLACE = re.compile(r"(?i) ((?:quận|huyện|thị xã|thành phố|tỉnh) \w.*)")
 """Where a body is, at the end of its name."""
 _KINDS = (
@@ -42,7 +46,7 @@ _USUAL = {
     "thpt": "trung học phổ thông", "tdp": "tổ dân phố", "tyt": "trạm y tế", "vp": "văn phòng",
     "htx": "hợp tác xã", "bql": "ban quản lý",
 }  # fmt: skip
-"""Abbreviations that all offices read alike."""
+"""Unambiguous abbreviations, with their full forms."""
 _ALIKE, _SUGGESTED = 0.8, 3
 _IDLE = re.compile(
     r"(?<!co )\bso ?(?=\d|[ivx]+\b)|(?<!\d)0+(?=\d)|\bva\b|(?:(?<=cum)|(?<=khoi)) (?:thi dua|td)\b"
@@ -141,10 +145,10 @@ def numbers_differ(name: str, other: str) -> bool:
 
 
 def unit_named(name: str, units: Mapping[str, str], *, keep_brackets: bool = False) -> str | None:
-    """Return the code of the only unit with this code or name; «UBND» and the like do not matter.
+    """Return the code of the only unit with this code or name, or None.
 
-    `keep_brackets`: added words in brackets do, such as «(cơ sở 2)», unless they say who leads a
-    cluster.
+    Prefixes such as «UBND» are ignored. So are added words in brackets, such as «(cơ sở 2)»;
+    with `keep_brackets`, only those that name a cluster's head or deputy are ignored.
 
     >>> units = {"A": "UBND phường Mẫu Thành", "B": "UBND phường Hoà Mẫu"}
     >>> [unit_named(name, units) for name in ("HÒA MẪU", "phuong Mau Thanh", "phường Mẫu Thạnh")]
@@ -160,6 +164,8 @@ def unit_named(name: str, units: Mapping[str, str], *, keep_brackets: bool = Fal
     short = _without_body(spelling(idle.sub(" ", unicodedata.normalize("NFC", name))))
     forms = [(code, _forms(unit_name)) for code, unit_name in _codes_and_names(units)]
     for normalise in _readings(key):
+        # From the strictest comparison to the loosest; the first with any match decides.
+        # `variants` are in the order that `_forms` returns.
         for codes in (
             {code for code, variants in forms if key in (normalise(variants[0]), spelling(code))},
             {code for code, variants in forms if _without_body(key) == normalise(variants[1])},
@@ -322,7 +328,10 @@ def _without_marks(spelt: str) -> str:
 
 
 def _readings(spelt: str) -> tuple[Callable[[str], str], ...]:
-    """Return how names are read to compare them with a text: as they are, then without marks."""
+    """Return the normalisers to try on known names: identity, then removal of marks.
+
+    The second applies only if the text to match, `spelt`, has no marks itself.
+    """
     return (str, _without_marks) if spelt == _without_marks(spelt) else (str,)
 
 
@@ -348,7 +357,11 @@ def _hamlet(spelt: str) -> str:
 
 @lru_cache(maxsize=4096)
 def _forms(name: str) -> tuple[str, ...]:
-    """Return a name whole, without «UBND», and then without its brackets, its kind, or both."""
+    """Return five spellings of a name.
+
+    They are: in full; without its body («UBND»); without body and brackets; without body and
+    kind; and without all three.
+    """
     full = spelling(name)
     bare = _without_body(full)
     short = _without_body(spelling(_IN_BRACKETS.sub(" ", name)))

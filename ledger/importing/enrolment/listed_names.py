@@ -1,7 +1,9 @@
-"""Split one cell of a list of units into names, titles (cụm trưởng) and remarks.
+"""Split one cell of a list of units into unit names, titles and remarks.
 
-Commas, line breaks and brackets can also be parts of a name, so the user is asked whenever the
-split is uncertain.
+«Xã Một (cụm trưởng), Xã Hai» names two units, and gives the first the title of cluster
+head. A unit's kind is the word that its name begins with, such as «xã» or «trường».
+Commas, line breaks and brackets can also be parts of a name, so the user is asked whenever
+the split is uncertain.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -12,16 +14,17 @@ from ledger.tables.headings import plain
 from ledger.tables.prose_lists.prose_names import LEADING
 
 Ask = Callable[[str, Mapping[str, str]], str | None]
-"""Asks a question at a cell, and returns the answer if there is one."""
+"""Asks about a cell, offering labels by key. Returns the chosen key, or None if unanswered."""
 OUT = "bo-qua"
+"""The answer that an entry is not to be recorded."""
 TITLES = {"truong": "cụm, khối trưởng", "pho": "cụm, khối phó", "thanh-vien": "thành viên"}
 
 _PLACES = (
     "ấp|thôn|khóm|khu phố", "xã|phường|thị trấn|đặc khu", "huyện|quận|thị xã|thành phố", "tỉnh",
 )  # fmt: skip
-"""By level: «Xã Một, huyện Hai» may be one unit with its address."""
+"""Kinds of localities, a pattern per level: «Xã Một, huyện Hai» may be a unit and its address."""
 _OFFICES = "sở|phòng|ban|văn phòng|trung tâm|chi cục|cục|hội|đài|viện|công ty|ngân hàng"
-"""Their names may have commas, as «Sở Văn hóa, Thể thao và Du lịch» has."""
+"""Kinds of units whose names may contain commas, as in «Sở Văn hóa, Thể thao và Du lịch»."""
 _OTHERS = "trường|tổ|trạm|ubnd|ủy ban|bệnh viện|công an|thanh tra"
 _KINDS = rf"(?:{'|'.join(_PLACES)}|{_OFFICES}|{_OTHERS})\b(?! hội| chức|,? chống)"
 _KIND = re.compile(_KINDS, re.IGNORECASE)
@@ -29,6 +32,7 @@ _ONLY_KIND = re.compile(
     rf"{_KINDS}(?: (?:th\w{{,2}}|mn|mầm non|(?:tiểu|trung) học|trung học \w+ \w+))?", re.IGNORECASE
 )
 """The first line of a name that was wrapped, as in «Trường THCS / Trường Chinh»."""
+# The words that introduce a list, such as «gồm 5 xã:». The groups are the count and the kind.
 _OPENING = re.compile(
     rf"(?:(?:bao )?gồm )?(?:có )?(?:(\d{{1,3}}) |các )(?:đơn vị|thành viên|({_KINDS}))"
     r"(?: thành viên)?(?:,? gồm(?: có)?:?| ?:)\s*|(?:bao )?gồm(?: có)?:?\s+",
@@ -39,10 +43,12 @@ _BULLET = re.compile(r"^(?:[-–+•*]|\(?\d{1,2}[.)/](?!\d)|[a-zđ]\))\s*")
 _OUTSIDE_BRACKETS = r"(?![^()]*\))"
 _LINES = re.compile(rf"[;\n](?!\(\D){_OUTSIDE_BRACKETS}")
 _COMMAS = re.compile(rf",(?! ?(?i:{LEADING})(?!:)){_OUTSIDE_BRACKETS}")
+# A comma or «và» (and) that is followed by a kind of unit, and so probably starts a new name.
 _BEFORE_KIND = re.compile(
     r"(?:, ?|(?<!HĐND)(?<!đồng nhân dân) và )"
     rf"(?=(?i:{_KINDS}|{LEADING}:)){_OUTSIDE_BRACKETS}"
 )
+# Text attached to a name: in brackets, as asterisks, as a title or status, or after a colon.
 _REMARK = re.compile(
     rf"\s*(?:\(([^()]*)\)|\[([^][]*)\]|(\*+)$|(?:[-–,:] ?| (?=là|{LEADING}))"
     rf"((?:(?:là|làm|đơn vị|phó) )*(?:{LEADING}|(?<=[-–,:] )(?:(?:trưởng|phó|thành viên)$"
@@ -108,7 +114,9 @@ def _names(text: str, ask: Ask) -> Sequence[str]:
     by_kind = _split(_BEFORE_KIND, lines)
     by_comma = _split(_COMMAS, by_kind)
     by_and = (*by_comma[:-1], *_split(re.compile(" và "), by_comma[-1:]))
+    # The candidate ways to split the cell. The first is used if nothing casts doubt on it.
     splits = [by_kind, lines, by_comma, by_and]
+    # After «gồm các xã:», the names may omit «Xã», so it is put back.
     if opening and (kind := opening[2]):
         splits = [
             tuple(name if _KIND.match(name) else f"{kind.capitalize()} {name}" for name in way)

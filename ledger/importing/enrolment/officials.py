@@ -72,7 +72,11 @@ class Newcomer(NamedTuple):
 
 
 class Inviting(NamedTuple):
-    """How new people are invited: `address` is the service's; without `by_mail` all get slips."""
+    """How new people are invited.
+
+    `address` is the service's base URL. Unless `by_mail` is set, no email is sent, and all
+    invitations are to be printed.
+    """
 
     address: str
     by_mail: bool = False
@@ -88,7 +92,7 @@ class Enrolled(NamedTuple):
 
 
 class Placed(NamedTuple):
-    """Who a newcomer turned out to be, and what is new about them."""
+    """The person that a newcomer was matched to or created as, and whether they gain the role."""
 
     person: str
     is_new: bool
@@ -98,10 +102,10 @@ class Placed(NamedTuple):
 
 
 class Enrolling:
-    """Plans what an administrator records about people, beside whatever else a plan has."""
+    """Plans an administrator's changes to people and roles, to record alone or with others."""
 
     def __init__(self, ledger: Ledger, actor: Actor, council: str | None = None) -> None:
-        """Read who is there. NotAllowed: the author is no administrator today."""
+        """Load people and roles. Raises NotAllowed if the actor is no administrator today."""
         self._ledger, self._by, self._today = ledger, actor, ledger.today()
         grant = ACTIONS["role.grant"]
         require(ledger, grant.says, grant.clause, grant.may, actor, self._today, Scope())
@@ -118,10 +122,10 @@ class Enrolling:
     def add(
         self, newcomer: Newcomer, from_day: date, to_day: date | None = None, *, same: str = NO
     ) -> Placed:
-        """Plan a role for a newcomer, unless they hold it. Refused: it cannot be given.
+        """Plan a role for a newcomer, unless they hold it. Raises Refused if it cannot be given.
 
-        A namesake is the same person if they work or will work there, or have the same address.
-        `same` is one of the answers of `resembling`.
+        A namesake is the same person if they work or will work there, or have the same email.
+        `same` is a choice from `resembling`: a person's code, or `NO`.
         """
         person = self._find_person(newcomer) if same == NO else same
         is_new = person is None
@@ -185,7 +189,7 @@ class Enrolling:
         return answers | {NO: "là người khác, chưa có trong sổ"}
 
     def staying(self) -> list[tuple[str, str, Held]]:
-        """Return each role that somebody with a name holds tomorrow, after their code and name."""
+        """Return (person code, name, role) for each role that a named person holds tomorrow."""
         day = self._today + timedelta(days=1)
         return [(p, n, role) for p, n in self._names.items() for role in self.roles(p).held(day)]
 
@@ -211,7 +215,7 @@ class Enrolling:
     def prepare_writes(
         self, inviting: Inviting | None
     ) -> tuple[list[Act[Any]], list[Write], list[Enrolled]]:
-        """Return the acts, the rows that are written with them, and the new people."""
+        """Return the planned acts, the database writes that go with them, and the new people."""
         people = [Enrolled(person, self._names[person]) for person in self._new]
         writes = [all_named(self._council, {new.person: new.name for new in people})]
         for official in people:
@@ -246,7 +250,7 @@ class Enrolling:
         return invitees, [*writes, *([letters.queueing(new_letters)] if new_letters else ())]
 
     def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:
-        """Record what was planned. Conflict: roles or names changed meanwhile."""
+        """Record the plan. Raises Conflict if roles or names have changed meanwhile."""
         acts, writes, people = self.prepare_writes(inviting)
         has_no_accounts = not ever_linked(self._ledger)
         Desk(self._ledger, Mandate(by=self._by, on=self._today), Scope()).record(
@@ -306,8 +310,11 @@ def enrol(
 ) -> tuple[list[Placed], list[Enrolled]]:
     """Give each newcomer their role, and invite those who are new; all or none.
 
-    With `identities`, each newcomer who resembles somebody needs an answer there.
-    NotAllowed: only an administrator may. Refused: with every fault, at the row's index and field.
+    If `identities` is given, it must hold, at the index of each newcomer who resembles a known
+    person, one of the choices of `Enrolling.resembling`.
+
+    Raises NotAllowed unless `by` is an administrator, and Refused with every fault, each at
+    its row's index and field.
     """
     enrolling = Enrolling(ledger, by)
     faults = Faults()
@@ -339,7 +346,7 @@ def checked_name(faults: Faults, text: str, field: str) -> str:
 
 
 def _check_newcomer(newcomer: Newcomer, places: dict[str, dict[str, str]]) -> Newcomer:
-    """Return a newcomer with the name as it is stored. Refused: with all that is wrong."""
+    """Return a newcomer with the name normalised. Raises Refused with every fault found."""
     faults = Faults()
     name = checked_name(faults, newcomer.name, "name")
     faults.check(not newcomer.email or is_email(newcomer.email), f"cần {AN_ADDRESS}", field="email")
@@ -374,11 +381,13 @@ def hand_over(
     email: str = "",
     inviting: Inviting | None = None,
 ) -> tuple[str, list[Enrolled]]:
-    """End roles after today, and give them to a successor from today, with the drafts.
+    """End a person's roles after today, and give them and their drafts to a successor from today.
 
-    The successor is a person of the ledger, or else a newcomer with a name; their code is returned.
-    Today belongs to both, since the predecessor may have recorded something today.
-    NotAllowed: only an administrator may. Refused: nothing was changed.
+    The successor is a known person, or else a newcomer called `name`. Returns the successor's
+    code and the newly enrolled people. Both hold the roles today, since the predecessor may
+    have recorded something today.
+
+    Raises NotAllowed unless `by` is an administrator. If it raises Refused, nothing changed.
     """
     enrolling = Enrolling(ledger, by)
     today = ledger.today()

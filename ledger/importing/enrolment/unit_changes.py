@@ -1,7 +1,12 @@
-"""What a list of units changes (thay đổi theo danh sách): planned, shown, then recorded as a whole.
+"""Compare an uploaded list of units with the ledger, preview the changes, and record them.
 
-Only the difference is recorded. A missing row and a blank cell end nothing; a cell that names
-another cluster, leader or party organisation replaces the one before it, and the preview says so.
+A row names a unit and its cluster (a group of competing units). It may add the unit's role
+as the cluster's head or deputy, its party organisation and a contact person. A name that
+may be a known one is put to the user as a question, which is a fault until it is answered.
+
+Only the difference is recorded, in one transaction. A missing row and a blank cell end
+nothing. A cell that names another cluster, leader or party organisation replaces the
+previous one, and the preview says so.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -60,11 +65,11 @@ from ledger.text.names import Namesakes, near_names, numbers_differ, spelling, u
 
 _REASON = "Theo danh sách đơn vị mới"
 _RENAMED, _MISSPELT = "ten-moi", "viet-sai"
-"""Begin the answers that a row has the new or the right name of a known unit; its code follows."""
+"""Prefixes of the answers `<prefix>:<code>`: a row renames a known unit, or fixes its spelling."""
 _LEFT_OUT = ""
 """Stands for the code of a unit or cluster that has ended, whose rows are left out."""
 _FEW = 5
-"""A list that lacks more of a cluster's units is taken for a part, and not for their renaming."""
+"""If a list omits at most this many of a cluster's units, a new name may be one of them renamed."""
 _LEADS: tuple[Leads, ...] = ("HEAD", "DEPUTY")
 _KINDS = {
     "trường ": UnitKind.SCHOOL, "phòng ": UnitKind.OFFICE, "ubnd phường ": UnitKind.WARD,
@@ -74,7 +79,7 @@ _KINDS = {
 
 
 class ListTerms(NamedTuple):
-    """What a list does not say itself; whatever is left out gets a default that is shown."""
+    """The options given along with a list. Any that is omitted gets a default, which is shown."""
 
     from_day: date | None = None
     document: str = ""
@@ -115,7 +120,11 @@ class UnitChanges:
         answers: Answers,
         terms: ListTerms,
     ) -> None:
-        """Plan the changes. NotAllowed: only the standing body of the season's council may."""
+        """Plan the changes.
+
+        Raises NotAllowed unless `by` is of the standing body (secretariat) of the season's
+        council.
+        """
         self._ledger, self._table, self._by, self._season = ledger, table, by, season
         self._today = today = ledger.today()
         self._scope = scope = resolve(ledger, {"season": season}, today)
@@ -141,13 +150,13 @@ class UnitChanges:
         self.new_clusters: list[str] = []
         self.shares_party = self.appoints = self._admits = False
         self.headless = ""
-        """The id of the regulation, if the list has heads and that has none."""
+        """The regulation's id, if the list names cluster heads but the regulation has none."""
         self.new_people = 0
         self.first: int | None = None
         """The position of the first event, once it is recorded."""
         self._enrolling: Enrolling | None = None
         self._respelt: dict[str, str] = {}
-        """The corrected names in words, by code, until the first row that has them shows them."""
+        """Messages on corrected spellings, by code. Each is shown once, at its first row."""
 
         clusters = [
             cluster
@@ -164,7 +173,8 @@ class UnitChanges:
         )
         paper = terms.document or f"Danh sách đơn vị, {state.name}"
         self._paper = DocumentRef(printed=paper, date=terms.signed_on, file=terms.file)
-        # No other body has a right to appoint, so another's paper is cited in the clerk's own name.
+        # Only the council or its standing body may appoint. If another body issued the document,
+        # the appointment is recorded in the clerk's own name.
         council = {state.council: names_now(ledger)[state.council]}
         self.appointers = council | {by.body: "Nơi khác; Thường trực đứng tên ghi"}
         issuer = issuer_among(issuer_initials(paper, terms.issuer), council)
@@ -201,9 +211,10 @@ class UnitChanges:
         return sha256(repr(contents).encode()).hexdigest()
 
     def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:
-        """Record all changes and rows `beside` them in one transaction, and return the new people.
+        """Record all changes, and the writes `beside`, in one transaction. Return the new people.
 
-        FaultyFiles: the list has errors. Conflict: the ledger changed since they were planned.
+        Raises FaultyFiles if the list has errors, and Conflict if the ledger has changed since
+        the changes were planned.
         """
         if self.faults:
             raise FaultyFiles(tuple(self.faults))
@@ -213,6 +224,7 @@ class UnitChanges:
         )
         streams = dict.fromkeys(entry.stream for entry in plan.planned)
         new_codes = [stream.partition("/")[2] for stream in streams if stream not in plan.histories]
+        # Expecting version 0 ensures that no stream of any kind has taken a new code meanwhile.
         relies_on = {f"{kind}/{code}": 0 for code in new_codes for kind in CODED}
         relies_on |= {stream: len(history) for stream, history in plan.histories.items()}
         mandate = Mandate(
@@ -300,12 +312,14 @@ class UnitChanges:
         begin: Callable[[str, str], None],
         rosters: Mapping[str, Collection[str]] | None = None,
     ) -> dict[str, str]:
-        """Return the code of each name in a column, by its spelling; none while a question is open.
+        """Map each name in a column, by its spelling, to the code of its unit or cluster.
 
-        These are questions: a name that may be another way to write one of the ledger or of an
-        earlier row, or one that has ended; a name that is only like one of the ledger which no
-        other row has; a unit's new name in a cluster whose `rosters` have a few units that the list
-        lacks.
+        `names` has the ledger's names by code, and `begin` plans a new unit or cluster. A name
+        is omitted while a question about it is unanswered. The user is asked about a name that:
+
+        - may be a variant of one in the ledger or in an earlier row, or of one that has ended;
+        - is similar to a name in the ledger that no other row has;
+        - is new in a cluster of whose members (`rosters`) the list omits a few.
         """
         first_rows = {spelling(row[column]): row for row in reversed(rows)}
         exact = {spelling(short_name(name)): code for code, name in names.items()}
@@ -358,9 +372,11 @@ class UnitChanges:
         former: Mapping[str, Unit | Cluster],
         lacking: Sequence[str],
     ) -> dict[str, str]:
-        """Return what a name that the ledger lacks may mean, as answers with their words.
+        """Return the choices, with labels, for what a name that the ledger lacks may refer to.
 
-        Only what is `free`, which no row names exactly, can have been renamed or misspelt.
+        `free` has the ledger's names that no row matches exactly: only these can have been
+        renamed or misspelt. `former` has the units or clusters that have ended, and `lacking`
+        the members of the row's cluster that the list omits.
         """
         match = unit_named(name, free)
         near = [(match, free[match])] if match else near_names(name, free)
@@ -465,7 +481,7 @@ class UnitChanges:
                 self.units[unit].changes.append(f"Vào {cluster.names.last}")
 
     def _existing(self, code: str) -> Unit:
-        """Return a unit; one that the ledger knows only from a later day begins on the list's."""
+        """Return a unit, first moving its start back to the list's date if it starts later."""
         unit = self._plan.state(Unit, Unit.stream_id(code))
         is_heir = any(isinstance(r.facts, UnitInherited) for r in unit.past)  # its day is no guess
         if unit.from_day and unit.from_day > self._day and not is_heir:
@@ -476,7 +492,7 @@ class UnitChanges:
         return self._plan.state(Unit, unit.stream)
 
     def _skip_leaders(self, row: FileRow) -> None:
-        """Leave out heads that the regulation does not have; a page asks first."""
+        """Ignore the list's heads, as the regulation has none. On a preview page, ask first."""
         self.headless = self._scope.rules.id
         fault = self._table.fault(
             row, "lead", "quy định đã ghi không có cụm, khối trưởng, phó", None
@@ -518,7 +534,7 @@ class UnitChanges:
                 self.units[unit].changes.append(f"Làm {self._title(cluster, lead)}")
 
     def _warn_of_missing_heads(self, rows: Sequence[_Row]) -> None:
-        """Name the clusters whose scores nobody could review."""
+        """Warn of each cluster that has no head to review its scores."""
         clusters = map(self._cluster, dict.fromkeys(row.cluster for row in rows))
         self.warnings += [
             f"{cluster.names.last} chưa có {self._title(cluster, 'HEAD')} để rà soát điểm. Hãy ghi "
@@ -529,7 +545,7 @@ class UnitChanges:
         ]
 
     def _end_terms(self, code: str, lead: Leads, unit: str) -> None:
-        """End the terms in a new leader's way: that of the unit before it, and its own other."""
+        """End the terms that block an appointment: the predecessor's, and the unit's other role."""
         for term in self._cluster(code).leadership.terms:
             holder, role, season = term.what
             is_in_way = (role == lead or holder == unit) and season in {None, self._season}
@@ -592,7 +608,10 @@ class UnitChanges:
                 changes.append(f"Xếp loại đảng lấy theo {name}")
 
     def _party_committee(self, row: FileRow, changes: list[str]) -> str:
-        """Return who rates new party organisations; nothing while that is an open question."""
+        """Return the code of the body that manages new party organisations; "" if undecided.
+
+        If the ledger has several such bodies, the user is asked. If it has none, one is planned.
+        """
         for kind in (BodyKind.PARTY_COMMITTEE, BodyKind.PARTY_ORG_COMMITTEE):
             bodies = bodies_of_kinds(self._ledger, [kind])
             if len(bodies) == 1:
@@ -702,7 +721,7 @@ class UnitChanges:
 
     @contextmanager
     def _faults_at(self, row: FileRow, column: str) -> Iterator[None]:
-        """Turn what a decision refuses within the block into an error at a cell."""
+        """Turn a Refused or Conflict raised in the block into a fault at a cell."""
         try:
             yield
         except (Refused, Conflict) as refused:
@@ -721,7 +740,7 @@ class _Row(NamedTuple):
 
 
 def units_listed(ledger: Ledger, season: str) -> list[tuple[str, str, str]]:
-    """Return each unit of a season with its cluster and what it leads, as a list has them."""
+    """Return (unit name, cluster name, title as head or deputy) for each unit of a season."""
     scope = resolve(ledger, {"season": season}, ledger.today())
     day = scope.day(ledger.today())
     plan = Plan(ledger.journal.below(Unit.stream_prefix(), Cluster.stream_prefix()))

@@ -1,8 +1,11 @@
-"""Read the list of units (danh sách đơn vị) as offices keep it: a row per unit or cluster.
+"""Read a spreadsheet of units (danh sách đơn vị) in the layouts that offices use.
 
-The cluster is named in a column, perhaps merged or written only once, or in a row of its own above
-its units. «Khối trưởng» (the cluster's head) is in a column, among the notes, or beside the name;
-or heads and deputies have columns of their own.
+The cluster is named in a column, perhaps merged or written only once, or in a row of its
+own above its units. «Khối trưởng» (the cluster's head) is in a column, among the notes, or
+beside the name; or heads and deputies have columns of their own.
+
+Each row gets a role: `group` (it starts a cluster), `line` (it lists units) or `out` (it is
+ignored). A ruling is the user's choice of a role on the preview, and overrides the guess.
 """
 
 import unicodedata
@@ -79,13 +82,13 @@ _SIGNS = re.compile(
     r"(?:tm|kt|tl) .*|da ky|(?:pho )?(?:truong (?:phong|ban)|chanh van phong|giam doc|hieu truong"
     r"|chu tich|bi thu|nguoi lap(?: bieu| danh sach)?)(?: da ky.*)?"
 )
-"""A cell of the signatures, without accents."""
+"""Matches a cell of the signature block under the table, once its accents are removed."""
 _PARTY = re.compile(r"(?:chi|đảng) bộ ", re.IGNORECASE)
 _GROUP = re.compile(r"(?:(?:[IVX]+|[A-Z]|\d+)\s*[.)/-]\s*)?((?i:cụm|khối)\b.*)")
 _COUNT = re.compile(r"\s*[(,:–-]?\s*(?:gồm )?\d+(?:/\d+)? đơn vị\)?$", re.IGNORECASE)
 _NUMBER = re.compile(r"\d+(?:[.,]\d+)*\.?")
 _MOST_ROWS = 1_000
-"""Each name is compared with all that the ledger has."""
+"""The limit on units per upload, because each name is compared with every name in the ledger."""
 _OTHER_ROWS = 500
 """Room for titles, rows of clusters, signatures and other sheets."""
 _NO_CLUSTER = (
@@ -159,6 +162,7 @@ UNIT_LIST = Layout(
     ),
 )  # fmt: skip
 _READ = UNIT_LIST.columns[1:-3]
+"""The columns of a resulting row: all but `number`, `head`, `deputy` and `note`."""
 _CONTACT = ("person", "email", "party")
 
 
@@ -220,7 +224,7 @@ class _Listing:
     cluster: str = ""
     signed: bool = False
     ruled_out: tuple[SheetRow, str] | None = None
-    """A row that was taken out, and its cluster; that is read only if a later row needs it."""
+    """A row that the user excluded, and its cluster cell, for later rows that leave it blank."""
 
     def read(self) -> None:
         sheet, header = self.sheet, self.header
@@ -264,7 +268,7 @@ class _Listing:
         return rows
 
     def _role(self, row: SheetRow, cells: Mapping[str, str], *, has_numbers: bool) -> str:
-        """Return what a row is; one that may be a title or a remark is asked about."""
+        """Return a row's role: `group`, `line` or `out`. Ask if it may be a title or remark."""
         if _names_a_cluster(cells):
             return "group"
         text = cells["unit"] or cells["number"]
@@ -349,7 +353,10 @@ class _Listing:
     def _leaders(
         self, row: SheetRow, cells: Mapping[str, str], cluster_at: str
     ) -> list[tuple[str, str, str]]:
-        """Return column, name and title of those in their own columns, or after «Cụm trưởng:»."""
+        """Return (column, name, title) for units in the head and deputy columns, or after a title.
+
+        An example of the latter is «Cụm trưởng: Xã Một».
+        """
         return [
             (column, name, title)
             for column, title in _OWN_COLUMNS.items()
@@ -376,6 +383,7 @@ class _Listing:
     ) -> None:
         """Add each unit of a row once, and note beside its cell what is recorded."""
         by_spelling = {spelling(name): (column, name) for column, name, _ in units}
+        # The units to which the row's contact person, email and party organisation belong.
         owners = {name for column, name in by_spelling.values() if column == "unit"}
         if by_spelling and len(owners) != 1 and (contact := next(filter(cells.get, _CONTACT), "")):
             names = {str(n): name for n, (_, name) in enumerate(by_spelling.values())}
@@ -478,7 +486,7 @@ def _with_inferred_columns(
 
 
 def _names_a_cluster(cells: Mapping[str, str]) -> bool:
-    """Return whether a row is a cluster's own, as «I. Cụm thi đua 1» is."""
+    """Return whether a row holds only a cluster's name, such as «I. Cụm thi đua 1»."""
     texts = {cells[column.name] for column in _READ} - {""}
     if len(texts) > 1 or not (group := _GROUP.fullmatch(texts.pop() if texts else cells["number"])):
         return False
@@ -498,7 +506,7 @@ def _cluster_name(text: str, heading: str) -> str:
 
 
 def unit_list_template(rows: Iterable[Sequence[str]] = ()) -> bytes:
-    """Return a workbook to fill in; rows have the unit, its cluster and what it leads."""
+    """Return a workbook to fill in. Each of `rows` is a unit, its cluster and its title there."""
     widths = (40, 30, 14, 26, 32, 34)
     columns = [TabColumn(c.headings[0], width) for c, width in zip(_READ, widths, strict=True)]
     padded_rows = [[*row, *[None] * (len(columns) - len(row))] for row in rows]

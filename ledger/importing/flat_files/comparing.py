@@ -1,7 +1,12 @@
 """Bring the ledger into line with a folder's rows: record, correct and void as little as needed.
 
-However the folder came to its last state, the results must be those of loading that state into an
-empty ledger. `ledger.importing.matching` decides what each row is; this module acts on that.
+A fact is what one row states, such as an adjustment of a unit's points. However the folder
+was edited between loads, the result must equal that of loading it into an empty ledger.
+So a row that arrives late rewinds the later facts on the same subject: they are voided, and
+recorded again after it. A letter is one reprimand document, with a row for each unit.
+
+`RowMatching` decides which recorded fact each row is; this module acts on that. A row that
+may depend on a faulty (doubtful) one counts as unchecked, to avoid follow-on errors.
 """
 
 from collections import Counter, defaultdict
@@ -41,15 +46,16 @@ _COLUMNS = {
     "batch": "reprimand", "reprimands": "reprimand", "level": "party_rating",
     "other_matter": "reprimand",
 }  # fmt: skip
-"""The columns for those fields of the acts that have another name."""
+"""Maps a command's field to the table column that fills it, where their names differ."""
 _INDEPENDENT_FAULTS = {"unknown", "invalid", "out-of-range", "wrong-day"}
-"""The codes of faults that mending an earlier row would not remove."""
+"""The codes of faults that fixing an earlier row would not remove."""
 _MOST_ACCEPTED = 12
+"""The maximum number of acceptable values that an error message lists."""
 _LATE = phrase("Ghi lại cho đúng thứ tự, sau văn bản ghi muộn")
 
 
 class RowComparison:
-    """What becomes of each row. The acts are added to `series`.
+    """Decides the outcome of each row, and adds the commands that it needs to `series`.
 
     Attributes:
         faults: Why the folder cannot be loaded.
@@ -74,7 +80,7 @@ class RowComparison:
         self._doubtful: list[Fact] = [row for row in self._rows if not row.source.sound]
         self._outcomes: dict[Fact, Outcome] = dict.fromkeys(self._doubtful, "faulty")
         self._turns = dict[object, int]()
-        """By the key of each row, its place in the order of recording."""
+        """Maps each row's key to its index in the order of recording."""
         self._letters = defaultdict[object, list[Row]](list)
         """The rows of reprimands, by their document."""
         self.faults, self.warnings = list[FileFault](), list[FileFault]()
@@ -116,7 +122,7 @@ class RowComparison:
 
     @property
     def digest(self) -> str:
-        """Return what identifies the facts that the rows list."""
+        """Return a fingerprint of the facts that the rows list."""
         return self._matching.digest
 
     def counts(self, file: str) -> Counter[Outcome]:
@@ -139,7 +145,7 @@ class RowComparison:
         return "equal" if row in self._matching.facts else "new"
 
     def _order(self, fact: Fact) -> tuple[object, ...]:
-        """Return the order of recording: by day, then by table, then as the file has it."""
+        """Return a fact's sort key for recording: day, then table, then order of the rows."""
         turn = self._turns.get(fact.key)
         place = self._places.get(fact.key, (-1, 0)) if turn is None else (turn, 0)
         return fact.day, FILES.index(fact.file), *place
@@ -156,7 +162,7 @@ class RowComparison:
         return places
 
     def _attempt(self, row: Row, step: Callable[[], None]) -> None:
-        """Take one step for a row, and turn its refusal into faults of the row's cells."""
+        """Run `step` unless the row has an outcome. Turn a refusal into faults at its cells."""
         if len(self.faults) >= MOST_FAULTS:
             self._outcomes.setdefault(row, "unchecked")
         if row in self._outcomes:
@@ -206,7 +212,7 @@ class RowComparison:
             self.acts.close_empty_review(fact["unit"])
 
     def _restore_order(self, row: Row) -> None:
-        """Void a row's fact if the ledger has it before one that should precede it."""
+        """Rewind a row's fact if the ledger has it before a fact that should now precede it."""
         fact = self._matching.facts[row]
         for other in self.entries.of_unit(row["unit"]) if self.entries.find(fact) else ():
             if other.event.order <= fact.event.order:
@@ -249,6 +255,7 @@ class RowComparison:
             row["unit"]
         }
         siblings = (e for e in self.entries.of_event(wrong.event) if e["code"] == wrong["code"])
+        # One event can state several rows. It is corrected in place only if all change alike.
         can_stay = {(e["unit"], e.key.topic) for e in siblings} <= {
             (unit, row.key.topic) for unit in agreeing_units
         }
@@ -284,7 +291,7 @@ class RowComparison:
             )
 
     def _displaced_rows(self) -> Iterator[Row]:
-        """Yield as rows the facts that were only in the way, and that the folder does not list."""
+        """Yield rows that restore the facts which were rewound but are not in the folder."""
         replaced_keys = {*self._row_of, *(fact.key for fact in self._matching.gone)}
         for fact in reversed(self._rewinding.voided):
             if fact.key not in replaced_keys:
@@ -323,9 +330,10 @@ class RowComparison:
             self.warnings.append(row.remark("reason", says))
 
     def _judge_again(self, awards: Sequence[RecordedFact]) -> None:
-        """Record those loaded awards again for whose day this load has changed the facts.
+        """Record imported awards again if this load has made their stored verdict outdated.
 
-        An award that was entered by an act keeps the verdict that its author saw, and is flagged.
+        An award that was entered by a command keeps the verdict that its author saw, and is
+        flagged for review instead.
         """
         changed_codes = {event.stream.rpartition("/")[2] for event in self._series.gathered}
         changed_codes.update(*(event.facts.concerns() for event in self._series.gathered))

@@ -46,7 +46,7 @@ def day_order(files: NamedFiles) -> tuple[str | None, list[FileFault]]:
 
 
 def _written_days(files: NamedFiles) -> Iterator[FileFault]:
-    """Yield the place of each distinct text in a column of days, as the fault of an unclear one."""
+    """Yield each distinct text in the date columns, as the fault to report if it is ambiguous."""
     chosen_columns = {answer for _, answer in files.answers.chosen}
     for layout, file, sheet in files.sheets():
         if not (header := known_header(sheet, layout)):

@@ -1,7 +1,9 @@
-"""The rows of a folder and the events of a ledger in one form, so that they can be compared.
+"""Represent a folder's rows and a ledger's events in one form, so that they can be compared.
 
-An event is described by the row that would have recorded it, however it was really entered. That is
-how a second load recognises what the ledger already has.
+A `Fact` is the cells of one table row, such as an adjustment, a reprimand or an award. A
+`Row` comes from the folder. A `RecordedFact` comes from an event, described as the row that
+would have recorded it, however it was really entered. That is how a second load recognises
+what the ledger already has. One event may state several facts.
 """
 
 from collections import defaultdict
@@ -66,6 +68,7 @@ _VALUES = ("kind", "issued_on", "withdrawn_on", "to_points", "party_rating", "st
 """The columns that say what was decided."""
 _DETAILS = ("reason", "subject", "sent_on", "rated_by", "file", "itemises", "by", "role")
 _KEPT_IF_EMPTY = ("reason", "subject", "sent_on", "rated_by")
+"""The columns in which an empty cell inherits the value of the fact that the row replaces."""
 
 
 class Key(NamedTuple):
@@ -101,7 +104,7 @@ class Fact:
 
     @cached_property
     def key(self) -> Key:
-        """Return its identity. That of a reprimand or its withdrawal is only unit and document."""
+        """Return the fact's identity. For a reprimand or withdrawal: only unit and document."""
         day = None if self.file in {REPRIMANDS.file, WITHDRAWALS} else self.day
         reprimand = self.cited if self.file == ADJUSTMENTS.file else None
         topic = self["criterion"] or self["level"]
@@ -109,7 +112,7 @@ class Fact:
 
     @property
     def cited(self) -> str | None:
-        """Return the name of the reprimand for which it changes points."""
+        """Return the name of the reprimand that this change of points cites, or None."""
         return name_of(self["reprimand"])
 
     @property
@@ -137,13 +140,13 @@ class Fact:
 
 @dataclass(frozen=True, eq=False)
 class Row(Fact):
-    """A fact that the folder states. Its cells have their defaults, and `file` is a hash."""
+    """A fact that the folder states. Defaults are filled in, and the cell `file` is a hash."""
 
     table: FileTable
     source: FileRow
 
     def with_withdrawal(self) -> Iterator[Row]:
-        """Yield the row; that of a withdrawn reprimand states a second fact."""
+        """Yield the row and, if it is a withdrawn reprimand, the withdrawal as a second row."""
         yield self
         if self["withdrawn_on"]:
             cells = {name: self[name] for name in ("unit", "document", "withdrawn_on")}
@@ -209,7 +212,7 @@ class RecordedFacts:
         streams = [s for k in kinds for s in ledger.journal.streams(k.stream_prefix(season))]
         histories = ledger.journal.histories(streams, whole=True).values()
         events = [event for history in histories for event in history]
-        entry_of = entry_keys(events)  # It knows the rows of the loads that have no mark, too.
+        entry_of = entry_keys(events)  # Also recognises imported rows that `was_loaded` misses.
         self._loaded = {
             event.position for event in events if was_loaded(event) or entry_of(event) != event.act
         }
@@ -225,7 +228,7 @@ class RecordedFacts:
                 self.voided_by_acts += self._stated_by(event)
 
     def add(self, events: Iterable[AnyRecorded]) -> None:
-        """Take the events of an act; it may void earlier ones."""
+        """Add the facts that new events state, and drop the facts that those events void."""
         for event in events:
             if was_loaded(event):
                 self._loaded.add(event.position)
@@ -248,7 +251,10 @@ class RecordedFacts:
         return [*self._of_event.get(event.position, ())]
 
     def find(self, fact: Fact) -> RecordedFact | None:
-        """Return the valid fact that says the same as a row, or as a fact that was since copied."""
+        """Return the valid fact with the same key and values as `fact`, or None.
+
+        Given a fact that has since been replayed, this finds its current copy.
+        """
         for entry in self._valid.get(fact["unit"], ()):
             if entry.key == fact.key and not differences(entry.stated, fact.stated):
                 return entry
@@ -259,10 +265,12 @@ class RecordedFacts:
             common = {"unit": event.stream.rpartition("/")[2], "day": event.on}
             if "reason" in vars(event.facts) and not event.erased:
                 common["reason"] = event.facts.reason
+            # A correction counts as imported if the first event that it replaces was imported.
             first = (*(event.corrects.replaced if event.corrects else ()), event.position)[0]
             yield RecordedFact(file, common | cells, event, first in self._loaded)
 
     def _rows(self, event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
+        """Yield the table name and the cells of each row that would record an event."""
         author = {"by": event.whose, "role": event.author.role.value}
         match event.facts:
             case CriterionAdjusted(restates=None) | CriterionScored() | ReprimandApplied() as line:

@@ -1,8 +1,9 @@
 """Find a folder's tables, by the names of files and sheets and by their headings, and read them.
 
-`Year 2024 - adjustments.csv` and a sheet «Awards» are read if nothing else claims to be that table.
-Anything else that looks like a table is a question, because loading without it may record something
-else than was meant.
+Each table has a usual name, such as `adjustments.csv`. A stray is a table in a file of any
+other name. Strays such as `Year 2024 - adjustments.csv` or a sheet «Awards» are read if
+nothing else claims to be that table. The user is asked about any other stray, because
+loading without it may record something other than was meant.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -292,7 +293,7 @@ def _columns_readable_as(column: Column, sheet: Sheet, header: Header) -> dict[s
 def _lacking(
     layout: Layout, file: str, sheet: Sheet, header: Header, missing: Sequence[str]
 ) -> FileFault:
-    """Return the fault of a table that lacks required columns."""
+    """Return the fault that names a table's missing required columns and its unknown headings."""
     vietnamese, english = f"thiếu cột {', '.join(missing)}", layout.lacking(missing)
     if unknown := ", ".join(f"«{printable_excerpt(heading)}»" for heading in header.unknown()):
         vietnamese += f"; không nhận ra cột {unknown}"

@@ -94,7 +94,7 @@ _CRITERIA = with_aliases(
 )
 CRITERIA = with_aliases(_CRITERIA, code=("criterion", "id"))
 _NAMED_CRITERIA = with_aliases(_CRITERIA, name=("criterion",))
-"""Beside a column of codes, «Criterion» has the names."""
+"""The layout for a table that has a column of codes: there «Criterion» heads the names."""
 SELF_SCORES = with_aliases(
     with_readers(OFFICE_SELF_SCORES, code=_ANY_CRITERION),
     unit=UNIT_HEADINGS,
@@ -256,6 +256,7 @@ class _Reading:
         if year and starts_on and ends_on and not starts_on.year <= int(year) <= ends_on.year:
             says = both(f"khác với --year {year}", f"This contradicts --year {year}.")
             faults.append(FileFault(SEASON, toml.lines["starts_on"], "starts_on", says))
+        # A broken entry that has no line number is absent rather than invalid.
         if not (absent := toml.broken - toml.lines.keys()):
             return toml, faults
         if SEASON not in self._files and not year:
@@ -356,7 +357,7 @@ class _Reading:
         return self._table(CLUSTERS, "kind", "name", "decision")
 
     def units(self, clusters: FileTable | None) -> FileTable:
-        """Return the units. Their cluster may go unnamed if there is only one."""
+        """Return the table of units. With only one cluster, it may omit the cluster column."""
         codes = [*(clusters.rows_by("cluster") if clusters else self._clusters or [ONLY_CLUSTER])]
         may_lack = ("name", "from", "to", *(["cluster"] if len(codes) == 1 else []))
         names = {"cluster": names_by_code(clusters, "cluster")} if clusters else {}
@@ -392,7 +393,7 @@ class _Reading:
         )
 
     def _with_codes(self, units: FileTable) -> FileTable:
-        """Return units that have only names with codes: the ledger's, or else made of the name."""
+        """Add codes to a table that has only unit names: the ledger's, or made from the name."""
         if "unit" in units.columns or not units.rows:
             return units
         codes_by_name = {unit.names.last: code for code, unit in self._ledger.states(Unit).items()}
@@ -469,6 +470,7 @@ class _Reading:
                     f"«{units.file}».",
                 )
             )
+        # An empty description suppresses the remark on a default.
         if not (listing and new):
             defaults = {column: (value_of, "") for column, (value_of, _) in defaults.items()}
         return self._with_defaults(table, defaults)
@@ -531,6 +533,7 @@ class _Reading:
                 ask_to_waive(self._files, units.fault(row, "role", says, row["role"]))
 
     def _since(self, membership: FileRow) -> date:
+        """Return the later of the season's first day and the day that a unit joined its cluster."""
         return max(self._first_day, membership["from"] or self._first_day)
 
     def _leaders_among(self, units: FileTable) -> FileTable:
@@ -550,7 +553,7 @@ class _Reading:
         return FileTable(LEADERS, rows, readable=units.reads("role"), named=units.file)
 
     def criteria(self, clusters: FileTable) -> FileTable:
-        """Return the criteria. A table that names no cluster is that of every cluster."""
+        """Return the criteria. A table without a cluster column applies to every cluster."""
         names = names_by_code(clusters, "cluster")
         may_lack = ("cluster", "parent", "name", "type", "scored_by")
         sheets = (sheet for layout, _, sheet in self._files.sheets() if layout is CRITERIA)

@@ -1,7 +1,10 @@
-"""Load a folder: found the ledger if it is empty, then the season and its facts, all or nothing.
+"""Import a folder of flat tables: the season and its facts, all or nothing.
 
-Everything goes into one series of existing acts. So there is one transaction, and a dry run knows
-every event that a real run would record.
+Facts are the rows of reprimands, adjustments, council decisions, ratings and awards. An
+empty ledger is first founded, that is, given its council and first administrator.
+
+Everything is planned as one series of ordinary commands (acts). So there is one
+transaction, and a dry run knows every event that a real run would record.
 """
 
 from collections import Counter
@@ -154,7 +157,10 @@ class FlatLoad:
         )
 
     def record(self) -> None:
-        """Record all in one transaction. FaultyFiles: there are faults. Conflict: try again."""
+        """Record everything in one transaction.
+
+        Raises FaultyFiles if there are faults, and Conflict if the load must be tried again.
+        """
         if self.faults:
             raise FaultyFiles(tuple(self.faults))
         if self.events:
@@ -212,7 +218,11 @@ class FlatLoad:
         )
 
     def _prepare(self, toml: SeasonToml, *, is_named: bool) -> None:
-        """Found an empty ledger. NotAllowed: the author is no clerk of a founded one."""
+        """Found the ledger if it is empty.
+
+        Raises NotAllowed unless the author acts for the standing body (the council's
+        secretariat) and, in a ledger that is not empty, holds that role today.
+        """
         ledger, actor = self._series.ledger, self.by
         if ledger.journal.head()[0]:
             if actor.role is not Role.STANDING_BODY or not holds_role(
@@ -278,7 +288,10 @@ def _unclear_status(table: FileTable, row: FileRow) -> str | None:
 
 
 def _unknown_codes(folder: FlatFolder) -> Iterator[FileFault]:
-    """Yield the facts' units and criteria that the folder lacks, when no row can be tried."""
+    """Yield a fault for each row of facts whose unit or criterion the folder does not define.
+
+    This is the only check of those rows when the season itself fails to load.
+    """
     units, *_, criteria = folder.season_tables
     for column, listing, key in (("unit", units, "unit"), ("criterion", criteria, "code")):
         if not (listing.rows and listing.knows_all(key)):
@@ -305,7 +318,7 @@ def _no_clerk(actor: Actor, *, is_named: bool) -> NotAllowed:
 
 
 def _generic_bodies(events: Sequence[AnyRecorded]) -> Iterator[str]:
-    """Yield the bodies that the load registers, to record the rows on their behalf."""
+    """Yield a remark on the placeholder bodies that the load registers as the rows' authors."""
     registrations = (event for event in events if isinstance(event.facts, BodyRegistered))
     bodies = [e for e in registrations if e.facts.kind is not BodyKind.STANDING_BODY]
     if bodies:
@@ -318,7 +331,7 @@ def _generic_bodies(events: Sequence[AnyRecorded]) -> Iterator[str]:
 
 
 def _party_organisations(events: Sequence[AnyRecorded]) -> Iterator[str]:
-    """Yield what is assumed to record a rating, which belongs to a party organisation."""
+    """Yield a remark on the party organisations that the load creates to hold units' ratings."""
     if count := len({event.stream for event in events if PartyOrganisation.owns(event.stream)}):
         yield both(
             f"{count} đơn vị được xếp loại chưa có tổ chức đảng trong sổ, nên mỗi đơn vị được ghi "
@@ -341,7 +354,10 @@ def _empty_cells(rows: Sequence[Row]) -> Iterator[tuple[str, str]]:
 def _notes_on_steep_deductions(
     comparison: RowComparison, rows: Sequence[Row], events: Sequence[AnyRecorded]
 ) -> Iterator[str]:
-    """Yield the rows that take away over three quarters: they may give the amount by mistake."""
+    """Yield a warning for each row that removes over three quarters of a criterion's points.
+
+    Such a row may give the amount deducted where the new points belong.
+    """
     new = {event.position for event in events}
     earlier = {e.key: e["from_points"] for e in comparison.entries if e.event.position in new}
     for row in rows:

@@ -1,7 +1,8 @@
 """Put the rows of a folder in the order in which their facts happened.
 
-Days decide, and within a day the tables do. That leaves two changes of one criterion on one day, of
-which the last counts. Their order must follow from the file, or a person is asked.
+Rows are sorted by day, and within a day by table. That leaves open the order of two changes
+to one criterion on one day, which matters because the last one wins. It is inferred from
+the rows' content or from the direction in which the table's dates run, or the user is asked.
 """
 
 from collections import defaultdict
@@ -18,6 +19,7 @@ from ledger.tables.table import TableReading
 
 _DOWN, _UP = "down", "up"
 _MOST_PERMUTED = 6
+"""Up to this many rows, every order is tried; beyond it, only the given order and its reverse."""
 _DIRECTIONS = {
     _DOWN: both("dòng dưới là việc sau", "a lower row happened later"),
     _UP: both("dòng trên là việc sau", "a higher row happened later"),
@@ -43,6 +45,7 @@ def in_order(
         by_turn = sorted(group, key=turns.__getitem__)
         evident = _by_content(by_turn) or (by_turn if directions[group[0].file] else None)
         order = evident or _by_answer(group, recorded, answers, questions)
+        # Deal the group's sort positions out again, in the order that was found.
         turns |= zip(order, [turns[row] for row in by_turn], strict=True)
 
     def sort_key(row: Row) -> tuple[object, ...]:
@@ -77,6 +80,7 @@ def _by_content(rows: Sequence[Row]) -> list[Row] | None:
     provisional = [row for row in rows if row["status"] == "PROVISIONAL"]
     if len(provisional) == 1 == len(rows) - 1:
         return sorted(rows, key=lambda row: row not in provisional)
+    # Look for the order in which the rows chain: each starts from the points of the one before.
     orders = permutations(rows) if len(rows) <= _MOST_PERMUTED else (rows, rows[::-1])
     by_links = defaultdict[int, list[Sequence[Row]]](list)
     for order in orders:

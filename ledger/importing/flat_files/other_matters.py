@@ -1,6 +1,8 @@
-"""Handle «no» in the column `reprimand`: the deduction names a reprimand but is not for it.
+"""Handle «no» in the column `reprimand`: the deduction mentions a reprimand but is not for it.
 
-The answer is no part of the fact, so the row is compared with the ledger as if the cell were empty.
+The ledger guards against deducting twice for one reprimand. With «no», a row declares that
+it is about another matter, and so passes that check. The answer is no part of the fact, so
+the row is compared with the ledger as if the cell were empty.
 """
 
 from collections.abc import Iterable
@@ -18,10 +20,11 @@ def is_no(cell: object) -> bool:
 
 
 def is_other_matter(row: Row, rows: Iterable[Row]) -> bool:
-    """Return whether the folder says that a row repeats no deduction for a reprimand.
+    """Return whether the folder declares that a row is no second deduction for a reprimand.
 
-    `rows` are those of its unit. A row says so itself.
-    One that applies a reprimand has its answer from the rows that name it.
+    `rows` are the rows of the same unit. An ordinary deduction declares it with «no». For a row
+    that applies a reprimand, there must be ordinary deductions up to its day that mention
+    that reprimand, and all of them must say «no».
     """
     if not row.source.line:  # a fact that is only recorded again has passed this check
         return True

@@ -20,7 +20,7 @@ _OPEN = {CardStage.SUBMITTED, CardStage.REVIEW}
 
 
 class Rewinding:
-    """Voids facts that came from tables, and nothing that a table could not bring back."""
+    """Voids imported facts, and finds those that no table row could record again."""
 
     def __init__(self, ledger: Ledger, acts: RowActs, entries: RecordedFacts) -> None:
         self._ledger, self._acts, self._entries = ledger, acts, entries
@@ -28,14 +28,20 @@ class Rewinding:
         """The facts that were voided, whether they were wrong or only in the way."""
 
     def obstacle(self, fact: RecordedFact, *, is_gone: bool = False) -> RecordedFact | None:
-        """Return a fact that would have to be voided too, and that only an act may change."""
+        """Return a fact that rewinding `fact` would void and no row could restore, or None.
+
+        `is_gone` means that `fact` was removed from the folder, so it need not be restorable.
+        """
         falling = [
             other for other in self._with_dependents(fact) if not is_gone or other is not fact
         ]
         return next((other for other in falling if not self._can_record_again(other)), None)
 
     def void(self, fact: RecordedFact, reason: str, *, alone: bool = False) -> None:
-        """Void a fact, after those that build on it unless `alone`. Refused: more would fall."""
+        """Void a fact, and first the facts that build on it, unless `alone` is set.
+
+        Raises Refused if that would void a further event which no table can record again.
+        """
         for falling in [fact] if alone else self._with_dependents(fact):
             if falling not in self._entries.of_unit(falling["unit"]):
                 continue

@@ -1,4 +1,10 @@
-"""Record a row with the existing command for its fact, on behalf of whoever decided it."""
+"""Translate each row of a flat table into the ordinary command (act) that records its fact.
+
+A row of adjustments becomes `scorecard.adjust`, for example. The command is run on behalf
+of whoever decided the fact, such as the cluster's head. Throughout, `wrong` is the recorded
+fact that the row corrects, or None for a new row. A card is a unit's scorecard; its leaves
+are single criteria, and its groups are sums of them.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
@@ -59,10 +65,11 @@ GENERIC_BODIES = {
 }
 """By kind, the name of a body that no file names but that must have decided a row."""
 _Request = tuple[str, dict[str, Any]]
+"""A command's name and its fields."""
 
 
 class RowActs:
-    """Puts the acts for the rows of one season. Its refusals name the row's columns as fields."""
+    """Runs the commands for one season's rows. Its refusals name the row's columns as fields."""
 
     def __init__(
         self, ledger: Ledger, season: str, actor: Actor, correcting: str | None, rows: Sequence[Row]
@@ -139,7 +146,7 @@ class RowActs:
         return not {*leaves}.isdisjoint(other_leaves)
 
     def cluster_of(self, row: Row) -> str:
-        """Return the cluster of a row's unit. Refused: the season has no such unit."""
+        """Return the cluster of a row's unit. Raises Refused if the season has no such unit."""
         unit = row["unit"]
         if cluster := cluster_of(self._ledger, unit, row.day, self._season):
             return cluster
@@ -151,7 +158,7 @@ class RowActs:
         raise Refused(says, field="unit", code="unknown", expected=others)
 
     def require_in_season(self, row: Row) -> None:
-        """Refuse a day that belongs to another season. Only decisions may follow a season's end."""
+        """Raise Refused if a row predates the season, or is a reprimand issued after its end."""
         first, last = self._season.starts_on, self._season.ends_on
         if not (first and last):
             return
@@ -164,7 +171,7 @@ class RowActs:
             raise Refused(says, field=row.day_column, code="wrong-day")
 
     def card(self, unit: str, criteria: Collection[str] = ()) -> Scorecard:
-        """Return a unit's scorecard, which knows those of `criteria` that are groups."""
+        """Return a unit's scorecard, with the group definitions that `criteria` need."""
         desk = Desk(self._ledger, Mandate(by=self._by, on=date.max), Scope())
         return with_groups(desk, self._ledger.state(Scorecard, self._code, unit), criteria)
 
@@ -289,6 +296,10 @@ class RowActs:
         }  # fmt: skip
 
     def _adjustment(self, row: Row, wrong: RecordedFact | None) -> _Request:
+        """Return the command for a row of adjustments, after opening the review if necessary.
+
+        It is a criterion's first score, an adjustment, or a reprimand's deduction or reversal.
+        """
         card, line = self._line(row, wrong, Layer.AGREED)
         leaf = card.leaves.get(row["criterion"])
         paper = _paper(row)
@@ -365,7 +376,7 @@ class RowActs:
         }  # fmt: skip
 
     def _author(self, row: Row) -> dict[str, Any]:
-        """Return the fields that attribute a change to the head, or to the deputy if it says so."""
+        """Return the fields that attribute a change to the head, or to a deputy the row names."""
         cluster = self._ledger.state(Cluster, self.cluster_of(row))
         head, deputy = (cluster.holder(role, row.day, self._code) for role in ROLES)
         named_author = row["by"] or row["role"]

@@ -1,4 +1,9 @@
-"""Match the rows of flat tables with recorded facts, and collect what a person must still say."""
+"""Match the rows of flat tables with recorded facts, and collect the questions for the user.
+
+A fact is an event described as a table row (see `facts`). A row that differs from its fact
+is a correction, which needs a reason (`correcting`). The user is asked before a fact that
+has lost its row is voided, and before a row restores a fact that a command (act) voided.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Sequence
@@ -55,9 +60,11 @@ class RowMatching:
                 self._require_correction(row, comparison.differences[row], namesakes[row.key])
 
     def ask_about_unlisted(self, tables: Sequence[FileTable], faulty: Collection[str]) -> None:
-        """Ask whether the facts are gone that a table no longer lists, unless it only adds rows.
+        """Ask whether to void the imported facts that a table no longer lists.
 
-        A table with `faulty` rows may well list them.
+        A table that has only new rows is an addition, so only the facts that resemble those
+        rows are asked about. Tables named in `faulty` are skipped: their faulty rows may be the
+        missing ones.
         """
         last = max(self._loaded, key=lambda fact: fact.event.position, default=None)
         if last and self.digest in (last.event.command or "") and not self._correcting:
@@ -75,7 +82,7 @@ class RowMatching:
                 self.warnings.append(_no_row(table, facts, is_voided=True))
 
     def _revives(self, row: Row) -> bool | None:
-        """Ask whether a row counts that an act has voided or corrected since it was recorded."""
+        """Ask whether a row restores a fact that a command voided or corrected; None if open."""
         says = both(
             "việc này từng có trong sổ, sau đó đã được sửa hoặc đã bỏ",
             "The ledger had this fact, and it was since corrected or voided.",
@@ -150,7 +157,7 @@ def _identity(fact: Fact) -> dict[str, object]:
 
 
 def _hints(fact: Fact) -> list[Hashable]:
-    """Return what a new row may share with a fact that it replaces, though it could be another."""
+    """Return loose match keys: a new row that shares one with a fact may be meant to replace it."""
     file, unit, topic, day, document, _ = fact.key
     if file in {REPRIMANDS.file, WITHDRAWALS}:
         return [(file, document)]

@@ -1,4 +1,9 @@
-"""Read the five tables of facts. Columns are named as in the feeds, with some aliases."""
+"""Define and read the five flat tables of facts.
+
+They are reprimands, adjustments, council decisions, party ratings and awards. Columns are
+named as in the feeds, with English and Vietnamese aliases. A reader, such as `an_option`,
+parses one cell or raises BadCell. `spare` declares an optional column.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
@@ -50,7 +55,7 @@ def an_option(*codes: str, names: Collection[tuple[str, str]] = (), **other_word
 
 
 def _by_sole_name(pairs: Collection[tuple[str, str]]) -> dict[str, str]:
-    """Return the codes by name, from pairs of both; without a name that several codes have."""
+    """Map names to codes, given (code, name) pairs. A name that several codes share is omitted."""
     counts = Counter(name for _, name in {*pairs})
     return {name: code for code, name in pairs if counts[name] == 1}
 

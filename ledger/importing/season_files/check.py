@@ -1,8 +1,11 @@
-"""What all checks of a season's files share: the files, the plan, and the errors found.
+"""The shared state of validating a season's files: the files, the plan, and the errors found.
 
-A value that could not be read is replaced by a placeholder, so that everything else can still be
-checked. Its error remains, so nothing planned with a placeholder is ever recorded. Checks that need
-the real value are skipped, and the user is told that they were.
+The plan holds the events that the load (the import) would record. A value that could not be
+read is replaced by a placeholder, so that everything else can still be checked. Its error
+remains, so nothing planned with a placeholder is ever recorded. Checks that need the real
+value are skipped, and listed for the user in `unjudged`.
+
+The `by_…` functions word a remedy: how to resolve a difference between file and ledger.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -28,7 +31,7 @@ from ledger.tables.faults import FileFault, printable_excerpt, remark_on
 from ledger.tables.file_table import FileRow, FileTable
 
 CODED = {"unit": "đơn vị", "body": "cơ quan", "council": "Hội đồng", "cluster": "cụm, khối"}
-"""Kinds of streams that share one series of codes, because an actor is named only by a code."""
+"""Kinds of streams that share one namespace of codes, because an actor is named only by a code."""
 
 STAND_IN = "CHUA-RO"
 """Placeholder for a code or a text that could not be read."""
@@ -37,7 +40,7 @@ EARLIEST, LATEST = date(2000, 1, 1), date(2100, 12, 31)
 """Placeholders for the season's first and last day; every valid date lies between them."""
 
 DAY_ASSUMED = ("on",)
-"""The mark of an event whose day no file states."""
+"""The value of an event's `assumed` field when no file states its date."""
 
 IF_MISTYPED = both("", "If the ledger is wrong, load again with --correct REASON.")
 """Ends the English advice on criteria and self-scores that differ from the ledger's."""
@@ -81,7 +84,7 @@ class Check:
     faults: list[FileFault] = field(default_factory=list)
     unjudged: list[FileFault] = field(default_factory=list)
     remarks: dict[str, None] = field(default_factory=dict)
-    """What was read in which way, in order; a remark is made once."""
+    """Remarks on how the files were interpreted. The dict serves as an ordered set."""
     in_place: list[tuple[dict[str, str], dict[str, Any]]] = field(default_factory=list)
     """Corrections of self-scores that were reviewed since: the path and body of each act."""
 
@@ -123,7 +126,7 @@ class Check:
 
     @property
     def sums(self) -> Regulation | None:
-        """Return the sums that tables of criteria must have; None if unknown."""
+        """Return the regulation that sets the criteria's required sums; None if it is unknown."""
         return None if "bonus_inside" in self.files.season.broken else self.adopted_regulation
 
     # The current state of the ledger
@@ -180,7 +183,7 @@ class Check:
         self.remarks[remark_on(file, says)] = None
 
     def code_is_free(self, cell: At, kind: str) -> None:
-        """Add an error if the ledger uses a code for something else; all codes are one series."""
+        """Add an error if the cell's code belongs to a stream of another kind in `CODED`."""
         code = cell.row[cell.column]
         for other, viet in CODED.items():
             if other != kind and self.plan.histories.get(f"{other}/{code}"):
@@ -299,7 +302,7 @@ def with_clause(refusal: Refused, rules: Regulation | None = None) -> str:
 
 
 def in_brackets(clause: str | None, rules: Regulation) -> str:
-    """Return a clause as the end of a message; nothing where the regulation is silent."""
+    """Return a bracketed citation of a clause, to end a message; "" if the regulation lacks it."""
     local_clause = rules.cite(clause)
     if local_clause is None:
         return ""

@@ -1,4 +1,8 @@
-"""Check a summary (bảng tổng hợp), and compare it with the ledger; nothing is recorded."""
+"""Compare the sums and ranks in a cluster's summary spreadsheet (bảng tổng hợp) with the ledger.
+
+A summary has one row per unit. A figure is one number in it. A layer is a stage of scoring:
+the unit's own points, the cluster's or the council's. Nothing is recorded.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
@@ -76,7 +80,7 @@ class ComparedFigures(NamedTuple):
 
 
 def _places(places: Sequence[str]) -> str:
-    """Return places with each sheet named once."""
+    """Join cell addresses for a message, naming each sheet only once."""
     of_sheet: dict[str, dict[str, None]] = {}
     for place in places:
         sheet, cell, name = place.rpartition(", ô ")
@@ -94,7 +98,7 @@ def compare_summary(
 ) -> ComparedFigures:
     """Compare the sums and ranks in a summary with those of the cluster's scorecards.
 
-    Invalid: the file is no summary. Unknown: there is no such season or cluster.
+    Raises Invalid if the file is no summary, and Unknown if the season or cluster is unknown.
     """
     sheets = open_sheets(file, raw)
     summary = whole_summary(sheets, answers)

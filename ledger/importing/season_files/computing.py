@@ -1,8 +1,9 @@
-"""Plan self-scores that are computed by comparing the units of a cluster (tính theo cụm, khối).
+"""Plan self-scores whose points are computed by comparing a cluster's units (tính theo cụm, khối).
 
-Each scorecard is planned using those planned before it. The lines that it changes on other cards
-are planned directly after it, and name its future position as their cause. So each has the day of
-its cause, and the files' points are checked against the result. `Desk.record` adds all else.
+With such a criterion, one unit's result can change the points on other units' scorecards.
+Each scorecard is planned using those planned before it. The recomputations that it causes
+are planned directly after it, with its date, and name its future position as their cause.
+The files' points are checked against the result. `Desk.record` adds all other consequences.
 """
 
 from collections.abc import Sequence
@@ -44,7 +45,7 @@ def recompute_joined(check: Check) -> None:
 
 
 def _recompute(check: Check, criteria: str, unit: str, on: date, nth: int) -> None:
-    """Plan the lines whose figures change because of the nth planned event, which is a unit's."""
+    """Plan the recomputations caused by the `nth` planned event, which concerns `unit`."""
     for card, due in compared_in(check, criteria).due():
         events = decision(card, due, nth, None if card.code(2) == unit else unit)
         check.plan.put(Scorecard, card.stream, partial(_fixed_decision, events), on=on)
@@ -56,7 +57,7 @@ def _fixed_decision(events: Decided, _: Scorecard) -> Decided:
 
 
 def cards_about(ledger: Ledger, files: SeasonFiles, units: Sequence[str]) -> list[str]:
-    """Return the scorecards that a load reads: its units', and all others of the season."""
+    """Return the scorecard streams that a load reads: its units', and all others of the season."""
     season = files.season["id"]
     streams = [Scorecard.stream_id(season, unit) for unit in units]
     return [*dict.fromkeys([*streams, *ledger.journal.streams(Scorecard.stream_prefix(season))])]

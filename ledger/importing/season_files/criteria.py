@@ -1,7 +1,8 @@
-"""Check and plan the tables of criteria (tiêu chí) of the clusters' groups.
+"""Validate the tables of criteria (tiêu chí) in a season's files, and plan to issue them.
 
-Each must be a tree whose sums are right (B.I). Even if its sums are wrong, it still shows which
-criteria its units are scored on. Issuing is in `ledger.importing.season_files.issues`.
+Each group of a cluster's units has one table. It must be a tree whose maxima add up to the
+scale (clause B.I); its leaves are the criteria that are scored. A table with wrong sums is
+still used to check the self-scores. Issuing is in `ledger.importing.season_files.issues`.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -66,7 +67,7 @@ def check_criteria(check: Check) -> dict[Group, Tabled]:
 
 
 def _rows_sound(check: Check, rows: Sequence[FileRow]) -> bool:
-    """Check that rows name the scorer if required, and that each rule is possible."""
+    """Return whether every row has a valid scorer, reward and rule; add an error for each fault."""
     before = len(check.faults)
     table = check.files.criteria
     units = () if check.regulation.is_shipped else check.files.units.rows_by("unit")

@@ -1,8 +1,11 @@
 """The six files of a season (tệp của năm thi đua): their columns, and how they are read.
 
-`season.toml` describes the season. Five tables list the members, the leaders, the criteria and the
-units' self-scores. Reading checks each cell alone; `recording.py` compares
-the files with each other and with the ledger.
+`season.toml` describes the season. Five tables list the units, clusters, leaders, criteria
+and self-scores. Reading checks each cell alone; `recording.py` compares the files with each
+other and with the ledger.
+
+A table's usual name is the one that it is looked for under, such as `units.csv`. An issued
+table is a table of criteria as an office printed it: numbered rows, without every column.
 """
 
 import tomllib
@@ -208,6 +211,7 @@ _OPTIONAL = {
 }
 _BOOLEAN = "bonus_inside"
 _BITS = 256
+"""Integers longer than this are shown in hexadecimal, as `str` refuses very long ones."""
 EVERY_ENTRY = frozenset({*_NEEDED, *_OPTIONAL, _BOOLEAN})
 _KEYS = ", ".join([*_NEEDED, *(f"[{key}]" for key in (*_OPTIONAL, _BOOLEAN))])
 
@@ -258,9 +262,9 @@ class FoundFiles:
     names: tuple[str, ...]
     contents: tuple[Source, ...]
     left_out: tuple[str, ...] = ()
-    """Remarks on the files that were looked at in vain for a missing table."""
+    """Remarks on the directory's other files, which are not read."""
     other_tables: tuple[str, ...] = ()
-    """The names of those among them that hold a table, which a person must waive."""
+    """The names of unread files that hold a table. The user must confirm skipping each."""
     score_lines: ClassVar[Layout] = SELF_SCORES
 
     def digest(self, *decisions: object) -> str:
@@ -344,7 +348,7 @@ class FoundFiles:
 
 
 def find_files(directory: Path) -> FoundFiles:
-    """Return the files of a directory. FaultyFiles: it is none."""
+    """Return the season's files in a directory. Raises FaultyFiles if it is not a directory."""
     names = (SEASON, *(layout.file for layout in LAYOUTS))
     if not directory.is_dir():
         accepts = ", ".join(names)
@@ -402,14 +406,17 @@ def open_file_sheets(name: str, path: Path) -> tuple[str, Sheets | FileFault]:
 
 
 def sheets_in(file: str, raw: bytes | Sheets, answers: Answers) -> Sheets:
-    """Return the sheets of a source. UnreadableFile: nothing in it can be read."""
+    """Return a file's sheets, as the user marked them on the preview. May raise UnreadableFile."""
     return apply_rulings(raw if isinstance(raw, Sheets) else open_sheets(file, raw), answers)
 
 
 def _find_by_content(
     directory: Path, contents: list[tuple[str, bytes | FileFault]]
 ) -> tuple[str, ...]:
-    """Put files of any name in the place of missing ones; return remarks on those not taken."""
+    """Replace missing entries of `contents` with files recognised by their headings.
+
+    Returns remarks on the files that remain unused.
+    """
     missing = {
         name: index
         for index, (name, content) in enumerate(contents)
@@ -474,7 +481,7 @@ def _kind_of(file: str, raw: bytes) -> str:
 
 
 def read_files(directory: Path, answers: Answers = NOTHING_ANSWERED) -> SeasonFiles:
-    """Return the content of a directory's files. FaultyFiles: it is no directory."""
+    """Return the content of a directory's files. Raises FaultyFiles if it is not a directory."""
     return find_files(directory).read(answers)
 
 
@@ -597,7 +604,7 @@ def _issued_table(table: TableReading, clusters: Mapping[str, str], scale: objec
 
 
 def _clusters_meant(table: TableReading, clusters: Mapping[str, str]) -> list[str]:
-    """Return the clusters of a table that names none; of several, a person says which."""
+    """Return the clusters to which a table that names none applies. If there are several, ask."""
     if len(clusters) <= 1:
         return [*clusters]
     part = table.parts[0]
@@ -818,7 +825,7 @@ def _wrong_days(text: str) -> list[FileFault]:
 
 
 def _value_text(value: object) -> str | None:
-    """Return a plain value as text; a whole number that is too long in hexadecimal."""
+    """Return a scalar TOML value as text, or None. A very long integer is shown in hexadecimal."""
     if isinstance(value, int) and value.bit_length() > _BITS:
         return hex(value)
     return str(value) if isinstance(value, str | int | float | date) else None

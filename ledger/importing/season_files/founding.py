@@ -1,7 +1,8 @@
-"""Found the ledger (lập sổ cái): record its first events, with the owner's rights.
+"""Found the ledger (lập sổ cái): record its first events, as the database's owner.
 
-These are a council, its standing body, the link between them, and the person who may grant all
-further roles. If no such person can work any more, the owner appoints another.
+These create a council, its standing body (secretariat), the link between them, and the
+administrator who may grant all further roles. A clerk holds the standing body's role.
+If no administrator can work any more, the owner appoints another.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -57,13 +58,16 @@ def init(  # noqa: PLR0913 — the options of its command
 ) -> Receipt:
     """Found the ledger: the council, its standing body, and that body's first ADMIN.
 
-    `is_clerk` gives that person the standing body's role too; `bodies` has further names by kind.
-    `from_day` is the first day for all of them, today if omitted. `kept_from` is the day from which
-    the ledger is kept. NotAllowed: this is not the owner's connection. Refused: something is
-    recorded already, or `kept_from` is after today. In both cases nothing was recorded.
+    `is_clerk` gives that person the standing body's role too; `bodies` has further names by
+    kind. `from_day` is the first day for all of them, today if omitted. `kept_from` is the day
+    from which the ledger is kept.
 
-    A name that carries English, as the default ones do, is recorded in the chosen language. Codes
-    and the command's content come from its Vietnamese, so that a repeat in either is recognised.
+    A name that carries English, as the default ones do, is recorded in the chosen language.
+    Codes and the command's content come from its Vietnamese, so that a repeat in either
+    language is recognised.
+
+    Raises NotAllowed if this is not the owner's connection, and Refused if the ledger is not
+    empty or `kept_from` is after today. Nothing is recorded then.
     """
     council_name = _COUNCIL_NAME if council_name is None else council_name
     body_name = _BODY_NAME if body_name is None else body_name
@@ -151,7 +155,10 @@ def plan_office(
     *,
     is_clerk: bool,
 ) -> None:
-    """Plan the founder as clerk, and bodies by kind; all but the one above serve the council."""
+    """Plan further bodies, given as names by kind, and the founder's clerk role if `is_clerk`.
+
+    Each body is bound to the council, except the superior authority (`BodyKind.CITY`).
+    """
     if is_clerk:
         role = partial(RoleBinding.grant, body=actor.body, role=Role.STANDING_BODY, from_day=on)
         plan.put(RoleBinding, RoleBinding.stream_id(actor.person), role, on=on)
@@ -165,7 +172,7 @@ def plan_office(
 
 
 def first_acts(plan: Plan) -> list[Act[Any]]:
-    """Return the acts of a founding plan, one for each stream; only an empty ledger takes them."""
+    """Return a founding plan's acts, one per stream. Only an empty ledger accepts them."""
     streams = [entry.stream for entry in plan.planned]
     by_stream = sorted(plan.planned, key=lambda entry: streams.index(entry.stream))
     first, *others = replace(plan, planned=by_stream).acts()
@@ -177,8 +184,9 @@ def appoint_administrator(
 ) -> Receipt:
     """Make a person an ADMIN from today on, and record that the owner of the database did so.
 
-    As in `init`, the events are in that person's name. NotAllowed: this is not the owner's
-    connection. Refused: no reason is given, the body is unknown, or the person has the role.
+    As in `init`, the events are in that person's name. Raises NotAllowed if this is not the
+    owner's connection, and Refused if the reason is empty, the body is unknown, or the person
+    has the role already.
     """
     if not _is_owner(ledger):
         raise NotAllowed(
@@ -207,6 +215,7 @@ def _requiring_empty_ledger(act: Act[Any]) -> Callable[[Any], Sequence[Decided]]
     """Return the act's decision, which refuses under the append lock if the ledger is not empty."""
     first, *others = act.decision(Council(stream=act.stream))  # type: ignore[misc]
 
+    # The journal calls this with the position that the event will get: 1 in an empty ledger.
     def first_event(position: int) -> Event:
         if position != 1 or not isinstance(first, Event):
             raise Refused(ALREADY)

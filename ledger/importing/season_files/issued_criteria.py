@@ -1,8 +1,12 @@
-"""Read a table of criteria as it was issued (bảng tiêu chí), for the head's page and for a season.
+"""Read a table of criteria as an office printed it (bảng tiêu chí), for a web page or an import.
 
-Printed tables number their rows anew in each group, and say neither what a row belongs to nor who
-scores it. The tree follows from the numbers, bonuses and deductions from the headings above them.
-The maxima of groups and the printed total check the rows below them.
+Printed tables number their rows anew in each group, and say neither what a row belongs to
+nor who scores it. The tree is inferred from the numbers, and bonuses and deductions from the
+headings above them. The maxima of groups and the printed total are checked against the rows.
+
+A part is a sheet's table (`table.parts`), or a top-level section such as «Điểm thưởng».
+A ruling (`row.ruled`) is the user's choice, on the preview, of what a row is: a `line` (a
+scored criterion), a `group` or a `total`. It overrides the guess.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -85,7 +89,7 @@ DEFAULTS = {
     "type": ("cách chấm", both("chấm theo mức", "graded")),
     "scored_by": ("người chấm", both("đơn vị tự chấm", "SELF")),
 }
-"""The columns that issued tables mostly lack: what each is called, and what is then taken."""
+"""The columns that printed tables mostly lack, each with its label and its default in words."""
 _NAMED = 8
 """How many of the criteria that lack something are named."""
 _NONE, _LEAST = Decimal("0.00"), Decimal("0.01")
@@ -96,15 +100,16 @@ _KINDS = {
     ),
     "penalty": re.compile(r"(?:diem (?:tru|phat(?! (?:trien|dong|huy)))|tru diem)\b"),
 }  # fmt: skip
-"""Words that begin the names of rows with points outside the others."""
+"""Patterns for the start of a bonus or penalty row's name, without diacritics."""
+# A heading that covers both bonuses and deductions, such as «Điểm cộng, điểm trừ».
 _BOTH = re.compile(
     r"\b(?:thuong|cong)(?: diem| va| hoac)* (?:tru|phat(?! (?:trien|dong|huy)))\b"
     r"|\b(?:tru|phat)(?: diem| va| hoac)* (?:thuong|cong)(?: diem)?$"
 )
 _UNNUMBERED = {"bonus": "THUONG", "penalty": "TRU"}
-"""The codes of such rows if they have no number."""
+"""The codes given to the bonus and penalty sections if they have no number."""
 _SHORT = 4
-"""The most words of such a heading."""
+"""The maximum number of words in the heading of an unnumbered bonus or penalty section."""
 _TAKES_OFF = re.compile(r"(?:\(|\btrừ)\s*[-−–]\s*[0-9]|\btrừ [0-9]|\bbị phê bình", re.IGNORECASE)
 _MAXIMUM_IN_NAME = re.compile(r"\(((?:tối đa:? )?[0-9][0-9.,]* điểm)\)[.:]?$", re.IGNORECASE)
 
@@ -153,7 +158,10 @@ def _one_table(table: TableReading) -> tuple[SheetLayout, ...]:
 
 
 def _with_numbers(table: TableReading, part: SheetLayout) -> SheetLayout | None:
-    """Return a table with its column of numbers, if a person must name it; None while asked."""
+    """Return a sheet's table with its column of row numbers identified, asking if that is unclear.
+
+    Returns None while the question is unanswered.
+    """
     sheet, header = part.sheet, part.header
     unknown = (
         index for index, heading in enumerate(header.headings[: header.places["name"]])
@@ -181,9 +189,9 @@ def _with_unheaded_numbers(part: SheetLayout) -> SheetLayout:
 def read_criteria(
     table: TableReading, table_rows: Iterable[RowReading], scale: object = None
 ) -> dict[str, ReadCriterion]:
-    """Return the criteria by their codes; every other row is a check, an error or left out.
+    """Return the criteria by code. Every other row is a total to check, an error, or left out.
 
-    `scale` is what they must add up to, if it is a figure.
+    `scale` is the sum that the maxima must reach; it is ignored unless it is a Decimal.
     """
     rows: dict[str, ReadCriterion] = {}
     totals: list[tuple[RowReading, str]] = []
@@ -258,9 +266,9 @@ def _is_header(row: RowReading, label: RowNumber) -> bool:
 def _part_begun(
     row: RowReading, label: RowNumber, rows: Mapping[str, ReadCriterion]
 ) -> ReadCriterion | None:
-    """Return the part of bonuses or deductions that a further header begins.
+    """Return the bonus or penalty section that a second header row begins, or None.
 
-    It is asked whether a row is such a header, unless it has a heading for the numbers too.
+    The user is asked to confirm it, unless the row also repeats the number column's heading.
     """
     kind = outside_named(row.text("max"))
     if not _is_header(row, label) or any(last.type == kind for last in [*rows.values()][-1:]):
@@ -277,9 +285,10 @@ def _part_begun(
 
 
 def _to_the_end(lines: list[tuple[RowReading, RowNumber]]) -> list[tuple[RowReading, RowNumber]]:
-    """Return the rows without further sections of the paper, such as «II. Nhận xét».
+    """Return the rows without the document's sections after the table, such as «II. Nhận xét».
 
-    They may begin below the last points, where a number and its words share the cell for numbers.
+    Such a section begins below the last points, at a row whose number and text share the
+    number cell. The user is asked to confirm it.
     """
     end = len(lines)
     for index, (row, label) in reversed([*enumerate(lines)]):
@@ -350,7 +359,7 @@ def _unnumbered_part_code(name: str, after: str, *, has_points: bool) -> str:
 
 
 def _is_criterion(row: RowReading) -> bool:
-    """Return whether rows with points and no number are criteria; a person says so once for all."""
+    """Return whether unnumbered rows with points are criteria. The user is asked once per table."""
     table, says = row.table, "có điểm nhưng không ghi số mục"
     asks = "Các dòng có điểm mà không ghi số mục là gì?"
     if any(fault.asked and fault.asked.asks == asks for fault in table.faults):
@@ -368,8 +377,12 @@ def _row_fault(row: RowReading, says: str) -> FileFault:
 def _ask_about_deductions(
     table: TableReading, rows: dict[str, ReadCriterion], totals: Sequence[Decimal | None]
 ) -> None:
-    """Ask about each lone row that speaks of taking points off, unless a total counts it."""
+    """Ask whether each top-level criterion whose name mentions deducting is a penalty.
+
+    Nothing is asked if a printed total matches the rows as they were read.
+    """
     groups = {row.parent for row in rows.values()}
+    # The first two sums exclude penalties: one with the bonuses, one without.
     if {*totals} & {*_sums(_summed_rows(rows))[:2]}:
         return
     for code, criterion in rows.items():
@@ -393,7 +406,7 @@ def _ask_about_deductions(
 
 
 def _with_groups(table: TableReading, rows: dict[str, ReadCriterion]) -> dict[str, ReadCriterion]:
-    """Return the rows with groups as they are issued: not scored, and with a maximum."""
+    """Clear the type, scorer and rule of each group, and sum its rows if it has no maximum."""
     below: dict[str, list[ReadCriterion]] = {}
     for code, criterion in reversed([*rows.items()]):
         children, most = below.get(code, ()), criterion.max
@@ -437,7 +450,7 @@ def describe_lacking(codes: Sequence[str], column: str) -> str:
 
 
 def as_issued(rows: Mapping[str, ReadCriterion]) -> dict[str, ReadCriterion]:
-    """Return the rows with the maximum that issuing gives to a deduction without one."""
+    """Return the rows, giving each penalty without a maximum the sum of all earnable points."""
     gains = (figure(row.max) or _NONE for row in rows.values() if row.type not in {"", "penalty"})
     most = str(min(sum(gains, _NONE), MOST_POINTS)).replace(".", ",")
     return {
@@ -452,10 +465,10 @@ def total_of(rows: Mapping[str, ReadCriterion]) -> Decimal:
 
 
 def _parent(row: RowReading, code: str, label: RowNumber, rows: Mapping[str, ReadCriterion]) -> str:
-    """Return the nearest row above whose code begins a row's own, unless a ruling says otherwise.
+    """Return the code of a row's parent: normally the longest prefix of its own that is a row.
 
-    A row that was ruled a line has no rows without numbers below it. One that was ruled a group,
-    and has no rows by their numbers, takes those that follow beside it, up to the next such group.
+    Rulings change that. A row ruled a `line` gets no unnumbered children. A row ruled a `group`
+    that has no children by number adopts its following siblings, up to the next such group.
     """
     parent = code
     while parent and parent not in rows:
@@ -475,7 +488,7 @@ def _parent(row: RowReading, code: str, label: RowNumber, rows: Mapping[str, Rea
 def _read_criterion(
     row: RowReading, code: str, parent: str, name: str, rows: Mapping[str, ReadCriterion]
 ) -> ReadCriterion:
-    """Return a row; one below «Điểm trừ» is a penalty too, and so is one with a minus."""
+    """Read one row. It is a penalty if it is under «Điểm trừ», or its maximum is negative."""
     row.is_usable()  # adds the errors; the row keeps its place in the tree
     max_text = row.text("max").strip("-–—")
     most = row.value("max") if max_text else None
@@ -501,7 +514,10 @@ def _read_criterion(
 
 
 def _kind_below(part: ReadCriterion, row: RowReading, name: str) -> str:
-    """Return the kind of a row's part; below «Điểm cộng, điểm trừ» a sign or a person says it."""
+    """Return `bonus` or `penalty` for a row in such a section.
+
+    In a mixed section, «Điểm cộng, điểm trừ», the row's sign decides, or else the user.
+    """
     sign = row.text("max")[:1]
     if not _BOTH.search(plain(part.name)) or row.text("type") or sign in {*"-−–"}:
         return part.type
@@ -515,7 +531,7 @@ def _kind_below(part: ReadCriterion, row: RowReading, name: str) -> str:
 
 
 def _sums(rows: Sequence[ReadCriterion]) -> tuple[Decimal, ...]:
-    """Return the sum of some maxima without penalties, without bonuses too, and with both."""
+    """Return three sums of the maxima: without penalties, without penalties or bonuses, and all."""
     return tuple(
         sum((figure(row.max) or _NONE for row in rows if row.type not in outside), _NONE)
         for outside in (("penalty",), ("bonus", "penalty"), ())
@@ -538,6 +554,7 @@ def _check_sums(
     sums = {code: _sums(children) for code, children in below.items()}
     table_sums = _sums(_summed_rows(rows))
     counting = [entry for entry in _summed_rows(rows) if entry.type != "penalty"]
+    # Each check is: the row with a printed sum, its label, the sums accepted, the rows summed.
     checks = [
         (row.row, f"mục {code}", (*sums[code][::-1], figure(row.cap) or sums[code][0]), below[code])
         for code, row in rows.items()
@@ -570,7 +587,8 @@ def _check_sums(
             equations.append(likelier(readings, equations))
     if scale:
         agreeing = [term(row) for row, _ in totals if term(row).value in table_sums[:2]]
-        # The whole table is of another scale.
+        # If the printed total matches the rows but not the scale, the whole table uses another
+        # scale, so the total is the cell to ask about.
         suspects = [] if scale in table_sums[:2] else agreeing[:1]
         readings = [
             Equation(
@@ -599,7 +617,10 @@ def _check_sums(
 
 
 def _summed_rows(rows: Mapping[str, ReadCriterion]) -> list[ReadCriterion]:
-    """Return the leaves; a capped group stands in the place of its own, with its cap."""
+    """Return the rows that make up the total: the leaves, but a capped group instead of its own.
+
+    Such a group is returned with its cap as its maximum.
+    """
     groups = {row.parent for row in rows.values()}
     under_cap: set[str] = set()
     leaves = []

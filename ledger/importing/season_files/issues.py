@@ -38,6 +38,7 @@ from ledger.tables.faults import Detail
 from ledger.tables.file_table import FileRow
 from ledger.tables.scores.printed_sums import LOOK_AGAIN
 
+# The remedy for criteria that differ from the ledger's: issue a new version, or use --correct.
 _AGAIN = extend_message(
     by_act("criteria.issue", ", cụm, khối trưởng ban hành lần sau, có lý do"), after=IF_MISTYPED
 )
@@ -50,7 +51,10 @@ def bonus_inside(check: Check) -> bool:
 
 
 def issue(check: Check, tables: Tables, group: Group) -> int | None:
-    """Plan that the cluster's Head issues a table; return its present or planned version."""
+    """Plan that the cluster's Head issues a group's table, unless the ledger has it.
+
+    Returns the table's present or planned version, or None if it cannot be issued.
+    """
     cluster, _ = group
     rows = tables.of_group.get(group, [])
     criteria_set = tables.held.get(group)
@@ -69,6 +73,7 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
             _matching_version(check, rows, draft, criteria_set) if rows else criteria_set.latest
         )
         if version is None and check.correcting:
+            # With a reason for correcting, the differences just reported are no errors.
             del check.faults[fault_count:]
             draft = _with_omitted(
                 check, cluster, draft, latest := criteria_set.sets[criteria_set.latest]
@@ -112,7 +117,10 @@ def issue(check: Check, tables: Tables, group: Group) -> int | None:
 
 
 def _has_units(check: Check, tables: Tables, row: FileRow, draft: CriteriaDraft) -> bool:
-    """Return whether a group has units, if there are several; a table without units is for all."""
+    """Return whether one of a cluster's several groups has units; report it if not.
+
+    Issued without units, its table would apply to the whole cluster.
+    """
     if draft.units:
         return True
     units, (cluster, group) = check.files.units, group_of(row)
@@ -147,7 +155,8 @@ def _issued_on(check: Check, cluster: str) -> tuple[date | None, FileRow | None]
 def _head(check: Check, cluster: str, since: date | None = None) -> tuple[date, str | None]:
     """Return the date on which a table counts as issued, and the Head on that date.
 
-    `since`: the earliest possible date. The Head is empty where the regulation has none.
+    `since` is the earliest possible date. The Head is "" if the regulation has no heads, and
+    None if the cluster lacks one.
     """
     given_day = None if since else _issued_on(check, cluster)[0]
     starts_on, ends_on = check.days
@@ -275,9 +284,10 @@ def _equals_draft(check: Check, draft: CriteriaDraft, version: CriteriaSetIssued
 def _with_omitted(
     check: Check, cluster: str, draft: CriteriaDraft, latest: CriteriaSetIssued
 ) -> CriteriaDraft:
-    """Return a corrected table with the criteria that its file only omits, and name them.
+    """Add back to a corrected table the criteria that its file merely omits, and remark on them.
 
-    They go if the file has new ones, or has shared out their points among the others.
+    They are dropped instead if the file has new criteria, or has shared out their points
+    among the others.
     """
     in_file = {criterion.code: criterion for criterion in draft.criteria}
     missing = [criterion for criterion in latest.criteria if criterion.code not in in_file]

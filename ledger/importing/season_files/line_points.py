@@ -1,4 +1,4 @@
-"""Read the points of a self-score's line as its unit means them, by the criterion's type."""
+"""Interpret the points in self-score rows by the criterion's type, such as «8/10» as 8."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

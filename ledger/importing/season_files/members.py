@@ -49,9 +49,10 @@ _MEMBERS = clause_about("cluster.members")
 
 
 def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
-    """Warn of each new unit or cluster that may be one of the ledger or of an earlier row.
+    """Warn of each new unit or cluster whose name resembles one in the ledger or an earlier row.
 
-    A page asks, unless the names differ only in marks: with own codes, Thạnh is not Thành.
+    A preview page asks instead, unless the names differ only in diacritics: given separate
+    codes, Thạnh and Thành are different units.
     """
     namesakes = Namesakes(check.known.names.get(kind, {}))
     asking = TableReading(table.layout, table.file, check.files.answers)
@@ -244,7 +245,10 @@ def _cites(cell: object, document: DocumentRef | None) -> bool:
 
 
 def _stated_before(check: Check, stream: str, column: str, value: object) -> bool:
-    """Return whether another year's files said this about a cluster known from earlier."""
+    """Return whether any valid founding event of a cluster has this first day or decision.
+
+    A cluster has several if an earlier year was imported after a later one.
+    """
 
     def fits(facts: ClusterEstablished) -> bool:
         return value == facts.from_day if column == "from" else _cites(value, facts.document)
@@ -253,7 +257,7 @@ def _stated_before(check: Check, stream: str, column: str, value: object) -> boo
 
 
 def _establish_earlier(check: Check, row: FileRow) -> None:
-    """Let a cluster exist in a year that is entered after a later one (A.I.1)."""
+    """Move a cluster's start back, for a year that is imported after a later one (A.I.1)."""
     from_day = _first_day(check, row)
     check.put(
         At(check.files.clusters, row, "from"),
@@ -270,7 +274,7 @@ def _establish_earlier(check: Check, row: FileRow) -> None:
 
 
 def later_year(check: Check, from_day: date | None) -> bool:
-    """Return whether the ledger's record begins only after the files' season."""
+    """Return whether `from_day` is after the end of the season being imported."""
     return check.days_known and from_day is not None and from_day > check.days[1]
 
 
@@ -334,10 +338,7 @@ def in_file(check: Check, cell: At, other: FileTable, codes: AbstractSet[object]
 
 
 def each_once(check: Check, table: FileTable, columns: tuple[str, str, str]) -> set[int]:
-    """Find duplicate or contradictory rows with the same beginning; return their lines.
-
-    The first one of each is not included.
-    """
+    """Add an error for each row that repeats an earlier one in `columns`; return their lines."""
     first_rows: dict[tuple[object, ...], FileRow] = {}
     duplicates: set[int] = set()
     for row in table.rows:
@@ -438,7 +439,8 @@ def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
             return False
     memberships = check.known.memberships.get(unit, ())
     if later := [m.from_day for m in memberships if later_year(check, m.from_day)]:
-        eve = min(later) - ONE_DAY  # this is before the memberships from a later year's files
+        # End this membership before those that were imported for a later year.
+        eve = min(later) - ONE_DAY
         days = days._replace(last=min(days.last or eve, eve))
     terms = [b for b in check.stored_state(Cluster, stream).members if b.what == unit]
     same_start = [b for b in terms if b.from_day == days.first]
@@ -568,5 +570,8 @@ def meets_season(check: Check, table: FileTable, row: FileRow) -> bool:
 
 
 def _founder(check: Check) -> str | None:
-    """Return for whom clusters are recorded: the City, or nobody under an office's own rules."""
+    """Return on whose behalf clusters are recorded.
+
+    That is the City under a built-in regulation, and nobody under an office's own.
+    """
     return check.known.city if check.regulation.is_shipped else None

@@ -1,6 +1,11 @@
-"""Make whole codes of the numbers of rows (số mục), which begin anew in each group.
+"""Turn a printed table's row numbers (số mục), which restart in each group, into full codes.
 
-I, 1, a give `I.1.a`. A way of numbering that is not in use above a row begins a level below it.
+Rows numbered I, 1 and a give `I.1.a`. A style is a way of numbering, such as Roman numerals.
+The open levels are a stack: the last numbered row and its ancestors. A number in the style
+of an open level is normally its sibling; any other style begins a level below.
+
+A mark is the word or sign that goes with a number, such as «Phần» or a bracket. A ruling is
+the user's statement, on the preview, that a row is a group.
 """
 
 from typing import NamedTuple
@@ -12,14 +17,14 @@ _STYLES = {
     "I": r"[IVXL]+", "A": r"[A-ZĂÂĐÊÔƠƯ]", "1": r"[0-9]+[a-zđ]?", "i": r"[ivx]+",
     "a": r"[a-zăâđêôơư]",
 }  # fmt: skip
-"""The ways to number rows, each by its first number."""
+"""The pattern of each numbering style. A style is named after its first number."""
 _TELEX = {"ă": "aw", "â": "aa", "đ": "dd", "ê": "ee", "ô": "oo", "ơ": "ow", "ư": "uw"}
 _IN_CODES = str.maketrans(_TELEX | {own.upper(): keys.upper() for own, keys in _TELEX.items()})
 _LETTER_AFTER = {"i": "h", "l": "k", "v": "uư", "x": "vw"}
-"""Roman numerals that are letters if they follow these."""
+"""Maps a Roman numeral to the letters after which it is read as a letter, as «i» after «h»."""
 _JOINED = re.compile(r"([^\W\d]+)([0-9].*)|([0-9]+)([a-zđ])")
 _OUTSIDE, _RULED, _DOTTED = "outside", "ruled", "dotted"
-"""Further styles: a part «Điểm thưởng», a group by a person's ruling, the rest of `1.2`."""
+"""Pseudo-styles: an unnumbered section («Điểm thưởng»), a ruled group, the `2` of `1.2`."""
 
 
 class _Level(NamedTuple):
@@ -61,11 +66,11 @@ class Numbering:
         return code
 
     def part(self, code: str) -> str:
-        """Return the code of a part without a number that stands outside all others."""
+        """Begin an unnumbered top-level section, such as «Điểm thưởng», and return its code."""
         return self._enter(0, _OUTSIDE, code)
 
     def group(self, name: str, below: RowNumber) -> str:
-        """Return the code of a row without a number that was ruled the group of the row `below`."""
+        """Return the code of an unnumbered row ruled a group; `below` is the row it heads."""
         styles = [level.style for level in self._open]
         first, dot, _ = self._with_dots(below.number).partition(".")
         if _RULED in styles:
@@ -90,6 +95,7 @@ class Numbering:
         return ".".join([*above, *(str(count) for _, count in self._bullets)])
 
     def _enter(self, depth: int, style: str, number: str, mark: str = "") -> str:
+        """Close the levels from `depth` on, open one for `number`, and return its full code."""
         code = f"{self._open[depth - 1].code}.{number}" if depth else number
         code = code.translate(_IN_CODES)
         self._open[depth:], self._bullets = [_Level(style, code, number, mark)], []
@@ -97,7 +103,11 @@ class Numbering:
         return code
 
     def _with_dots(self, number: str) -> str:
-        """Return `a.1` for `a1` or `A1` below a row `a`; `1.1a` and `A.A1` below `1` and `A`."""
+        """Insert the dot that a joined number leaves out, if the row it extends is open.
+
+        Below row `a`, both `a1` and `A1` give `a.1`. Below `1`, `1a` gives `1.1a`; below `A`,
+        `A1` gives `A.A1`.
+        """
         if match := _JOINED.fullmatch(number):
             first, rest = filter(None, match.groups())
             numbers = {level.number for level in self._open if level.style != _DOTTED}
@@ -111,6 +121,7 @@ class Numbering:
         return number
 
     def _style(self, number: str, after: str) -> str:
+        """Return a number's style, or "". The next number, `after`, tells «i» from Roman one."""
         style = next((s for s, shape in _STYLES.items() if re.fullmatch(shape, number)), "")
         if before := _LETTER_AFTER.get(number.lower()):
             letters = "A" if number.isupper() else "a"
@@ -127,21 +138,23 @@ class Numbering:
             same_number = [n for n in depths if levels[n].number == first]
             with_dots = [n for n in same_number or depths if styles[n + 1 : n + 2] == [_DOTTED]]
             if not style or not (depths or style in {"1", "I"}):
-                return 0  # written whole
+                return 0  # the number is already a full code
             depths = with_dots or same_number or depths
         else:
             same_mark = [n for n in depths if levels[n].mark == mark]
             in_sequence = [n for n in depths if _follows(first, levels[n].number)]
+            # A first number (1, a, I) continues only a level that has the same mark.
             if first.lstrip("0") == style:
                 depths = same_mark
             elif mark.isalpha() or any(levels[n].mark.isalpha() for n in depths):
                 depths = same_mark or [n for n in in_sequence if n < len(levels) - 1]
-            else:  # signs are typed carelessly, so the count says more
+            else:  # punctuation is typed carelessly, so the sequence is the better guide
                 depths = (
                     [n for n in same_mark if n in in_sequence] or in_sequence or same_mark or depths
                 )
         if depths:
             return depths[0]
+        # No open level continues: the row starts either a top-level section or a deeper level.
         if mark == "phan" or (styles[:1] == [_OUTSIDE] and mark.isalpha() and first != style):
             return 0
         if style in {"A", "I"}:

@@ -1,8 +1,9 @@
-"""Plan (dự kiến ghi) the acts for a season's files, without recording anything yet.
+"""Plan (dự kiến ghi) the events of an import in memory, without recording anything yet.
 
-Each decision is made on the streams as the earlier ones would leave them, so that rules refuse here
-exactly what they would refuse when recording. The result are acts for one transaction; each is
-refused there if its stream has changed since.
+A decision is a function from a stream's state to an event. Each is made on the state that
+the earlier ones would leave, so that rules refuse here exactly what they would refuse when
+recording. The result is a list of acts (events for one stream) to record in one transaction.
+Each act is refused then if its stream has changed since.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -61,9 +62,10 @@ class Plan:
         on: date,
         behalf: str | None = None,
     ) -> None:
-        """Plan the events of a decision. Refused: a rule forbids it; nothing was planned."""
+        """Plan a decision's event. If a rule raises Refused, nothing is planned."""
         state = self.state(kind, stream)
         event = decision(state)
+        # An event that needs its position is a function of it. Any position will do here.
         facts = event if isinstance(event, Event) else event(1)
         recorded = AnyRecorded(
             stream=stream, version=state.version + 1, position=0, topic=facts.topic,

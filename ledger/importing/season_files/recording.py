@@ -1,8 +1,8 @@
-"""Record an office's directory of files (nạp năm thi đua) as events, all of them or none.
+"""Import a season from an office's directory of files (nạp năm thi đua), all or nothing.
 
-The load is an act of the standing body; each event names on whose behalf it is recorded, and its
-effective date. The same files again are the same command and get its first result; a directory that
-has grown records only what is new.
+This load is a command of the standing body (the council's secretariat). Each event has its
+own effective date, and names on whose behalf it is recorded. Loading the same files again
+is idempotent and returns the first result; a directory that has grown adds only what is new.
 """
 
 from collections import Counter
@@ -87,14 +87,16 @@ _COUNTED = {
 
 Totals = tuple[tuple[str, Decimal | None], ...]
 InPlace = Sequence[tuple[dict[str, str], dict[str, Any]]]
+"""The path and body of each command that corrects an already reviewed self-score."""
 _SUBMIT, _ANYWAY = "cluster.submit-scores", (FOLLOW_CHOICE, "co")
 
 
 class Loaded(NamedTuple):
-    """The events of a load, if the ledger lacked any; `again`: this repeats its first result.
+    """The result of a load: its events, which are none if the ledger had everything.
 
-    `remarks` say what was ignored in the files, and what was read in which way. `totals` has the
-    name and the self-scored total of each unit whose scorecard is new.
+    `again` means that the same files were loaded before, and this is that load's result.
+    `remarks` say what was ignored in the files, and how they were interpreted. `totals` has
+    the name and the self-scored total of each unit whose scorecard is new.
     """
 
     season: str
@@ -172,13 +174,14 @@ def season_load(
 ) -> Loaded:
     """Record what an office's files contain and the ledger lacks, in one transaction.
 
-    `answers` decide what the files leave open, such as whether 1.000 is a thousand. `correcting` is
-    the reason for replacing self-scores and criteria that differ from the ledger's; without it they
-    are errors. A self-score that was reviewed since is corrected first, in its own transaction.
+    `answers` decide what the files leave open, such as whether 1.000 is a thousand.
+    `correcting` is the reason for replacing self-scores and criteria that differ from the
+    ledger's; without it they are errors. A self-score that was reviewed since is corrected
+    first, in its own transaction.
 
-    FaultyFiles: the files have errors, and all are reported. NotAllowed: the person does not belong
-    to the council's standing body on that day. Conflict: the ledger changed meanwhile. Nothing was
-    recorded then, except corrections of reviewed self-scores.
+    Raises FaultyFiles with all the files' errors, NotAllowed if the person is not of the
+    council's standing body on that day, and Conflict if the ledger changed meanwhile. Nothing
+    was recorded then, except corrections of reviewed self-scores.
     """
     if says := damage_typed(correcting or ""):
         raise FaultyFiles((FileFault("lý do thay", 0, "", says, correcting),))
@@ -196,6 +199,8 @@ def season_load(
         regulation=toml["regulation"],
     )
     content = canonical({"act": SEASON_LOAD.act, "season": season, "digest": digest})
+    # These files were loaded before. If that load has been superseded, derive a new idempotency
+    # key from its first position, and look again.
     while season and (first := ledger.journal.first_answer(mandate, content)):
         if command or not _is_overtaken(ledger, first.events):
             return Loaded(season, first.events, again=True, remarks=files.left_out)
@@ -218,7 +223,8 @@ def season_load(
     corrections, correction_remarks = _correct(ledger, by, in_place, answers)
     remarks += correction_remarks
     if not acts:
-        ledger.journal.wait_replicated()  # «nothing new» vouches for what was read
+        # Answering «nothing new» confirms the events that were read, so they must be replicated.
+        ledger.journal.wait_replicated()
         return Loaded(season, corrections, remarks=remarks)
     acts += noting_rulings(by, rulings_said(answers.preview) if answers.preview else ())
     desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
@@ -288,8 +294,8 @@ def _plan_load(
 ) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals, InPlace]:
     """Return the acts, the versions that they rely on, remarks, totals, and corrections in place.
 
-    FaultyFiles: there are errors. The content of the files is no longer needed afterwards, and may
-    take much memory.
+    Raises FaultyFiles if there are errors. The content of the files is no longer needed
+    afterwards, and may take much memory.
     """
     check = check_season_files(ledger, files, on, correcting)
     if faults := (*files.faults, *check.faults):

@@ -151,6 +151,7 @@ def _codes(codes: Iterable[str | None]) -> list[str]:
 
 
 def _is_revived(check: Check, cell: At) -> bool | None:
+    """Ask whether the file restores a self-score that a command voided or corrected."""
     says = both(
         "điểm tự chấm này từng có trong sổ, sau đó đã được sửa hoặc đã bỏ",
         "The ledger had this self-score, and it was since corrected or voided.",
@@ -167,7 +168,10 @@ def _goes_by_file(check: Check, fault: FileFault) -> bool | None:
 
 
 def _ask_about_unlisted(check: Check, file_units: AbstractSet[str]) -> None:
-    """Ask whether to void the self-scores that were loaded with these, and have no rows now."""
+    """Ask whether to void each self-score that has no rows now.
+
+    Only those count that were first loaded together with one of `file_units`.
+    """
     table = check.files.self_scores
     units = (Scorecard.part(s, "unit") for s in check.plan.histories if Scorecard.owns(s))
     recorded = {unit: event for unit in units if (event := _valid_submission(check, unit))}
@@ -191,12 +195,12 @@ def _ask_about_unlisted(check: Check, file_units: AbstractSet[str]) -> None:
 
 
 def _first_load(check: Check, submission: AnyRecorded) -> object:
-    """Return the transaction that first gave a unit a self-score, though that was corrected."""
+    """Return the transaction of a scorecard's first event, even if that was corrected since."""
     return check.plan.histories[submission.stream][0].act
 
 
 def _no_table(check: Check, cell: At, home: Group, tables: Mapping[Group, Tabled]) -> None:
-    """Add an error that there is no table, or record that this could not be checked."""
+    """Report that a unit's group has no table of criteria, or that this could not be checked."""
     cluster, group = home
     criteria, others = check.files.criteria, {g for owner, g in tables if owner == cluster}
     unsure = not criteria.reads("cluster", "group") or not cluster_stands(check, cluster)
@@ -289,7 +293,11 @@ def _check_card(
 def _send(
     check: Check, unit: str, rows: Sequence[FileRow], on: date, group_table: Tabled, *, sound: bool
 ) -> None:
-    """Compare a unit's rows with its scorecard; plan them, or a correction, if they are `sound`."""
+    """Plan a unit's self-score if it is new and `sound` (has no errors).
+
+    If the ledger has a different one, each difference is an error. With a reason for
+    correcting, it is voided and submitted again, or corrected in place once review has begun.
+    """
     card = check.stored_state(Scorecard, Scorecard.stream_id(check.season, unit))
     stated_day = _stated_day(check, rows)
     submission = _valid_submission(check, unit)
@@ -310,6 +318,7 @@ def _send(
             or {r["code"] for r in rows} - card.leaves.keys()
         ):
             return
+        # The differences will be corrected, so they are no errors.
         del check.faults[fault_count:]
         if not _try_to_void(check, card):
             _plan_correction(check, card, rows, submission)
@@ -517,7 +526,7 @@ def _try_to_void(check: Check, card: Scorecard) -> bool:
 def _plan_correction(
     check: Check, card: Scorecard, rows: Sequence[FileRow], submission: AnyRecorded
 ) -> None:
-    """Plan to correct a reviewed self-score where it stood; without a paper it cites the file."""
+    """Plan to correct a reviewed self-score in place. If it cited no document, cite the file."""
     unit, file = card.code(2), rows[0].part.file or check.files.self_scores.file
     row_lines = ((row, _self_scored_line(row, card.leaves[row["code"]])) for row in rows)
     body = {
@@ -589,7 +598,7 @@ def _recorded_cells(row: FileRow, line: Line | None, submission: AnyRecorded) ->
 
 
 def _stated_cells(row: FileRow) -> Values:
-    """Return the cells of the columns that a row's table has; an empty one states emptiness."""
+    """Return a row's cells for comparison. An absent column is omitted; an empty cell is ""."""
     cells = {
         "points": "" if row["points"] is None else row["points"],
         "measured": _measure(row["measured"]),

@@ -111,7 +111,7 @@ _FORMATS = {
 """All other columns are text: else Excel takes the code 1.10 for 1.1, and 2-3 for a day."""
 _LISTED = "Danh mục"
 _SPARE_ROWS = 1_000
-"""So many rows below the filled ones have lists and help too."""
+"""The number of empty rows below the data that also get choice lists and help."""
 
 
 def to_fill(table: FileTable) -> bytes:
@@ -125,7 +125,7 @@ class _Filled(NamedTuple):
     table: FileTable
 
     def draw(self, book: Book) -> None:
-        """Add them to a workbook."""
+        """Add the data sheet and the hidden sheet of lists to a workbook."""
         file, columns = self.table.layout.file, self.table.layout.columns
         page = book.sheet(TITLES[file])
         widths = [float(HELP[file][column.name][0]) for column in columns]

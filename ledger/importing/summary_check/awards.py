@@ -1,4 +1,10 @@
-"""Compare the awards that a summary proposes with its totals, and with rules if there are any."""
+"""Compare the awards that a summary table proposes with its totals, and with rules if given.
+
+Without rules, the check finds units that were passed over: they scored more than a unit that
+is proposed for a higher award. With rules, it also checks thresholds, grades and quotas.
+A form is a class of award, such as a flag or a certificate. `places` and `number` mean an
+award's quota in one cluster.
+"""
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -32,12 +38,13 @@ from ledger.tables.shorthand import AWARD_BEGINS, several
 from ledger.tables.summary.rows import SummaryRow
 
 TYPED = "moc-da-go"
-"""The id of rules that were only typed."""
+"""The id of an ad hoc regulation that is built from thresholds which the user typed in."""
 _FORMS = [
     re.compile(rf"\b(?:{form})\b")
     for form in ("huân chương", "cờ|co thi dua", "bằng khen|bang khen|bk", "giấy khen|giay khen|gk")
 ]
-"""Whoever grants them, a table without rules is expected to give these in this order."""
+"""Patterns for the forms of award, highest first, whoever grants them. Used without rules."""
+# A note that is empty, or only names the unit as head or deputy, and so explains nothing.
 _NO_REASON = re.compile("(?:don vi )?(?:(?:cum|khoi) (?:truong|pho))?")
 
 
@@ -50,7 +57,7 @@ class TypedAward(NamedTuple):
 
 
 def typed_award(name: str, threshold: str = "", number: str = "") -> TypedAward:
-    """Return an award as somebody typed it. Invalid: a part cannot be read; all such are named."""
+    """Parse an award that the user typed. Raises Invalid, naming every part that is unreadable."""
     faults, least = [] if name.strip() else ["chưa ghi tên mức khen thưởng"], None
     try:
         least = points(threshold, Answers(decimal=",")) if threshold.strip() else None
@@ -110,7 +117,10 @@ def _count_faults(findings: Iterable[_Finding]) -> int:
 
 
 def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterator[_Finding]:
-    """Yield those who hold a form or a higher one, and are not among that many best units."""
+    """Yield a finding for each unit that is proposed for an award ahead of a better or equal one.
+
+    If N units hold a form of award or a higher one, they should be the N best.
+    """
     forms = {row: _form(row.text_in("award")) for row in rows if row.text_in("award")}
     keys = {row: str(n) for n, row in enumerate(rows)}
     totals, merits = summary.totals, summary.merits
@@ -144,11 +154,12 @@ def _passing_over(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> Iterat
 
 
 def _form(award: str) -> int:
+    """Return an award's index in `_FORMS`, 0 being the highest; past the end if it is unknown."""
     return next((n for n, form in enumerate(_FORMS) if form.search(award.casefold())), len(_FORMS))
 
 
 def check_rules(summary: CheckedSummary, rules: Regulation) -> None:
-    """Find the grades and awards that rules do not give; facts that a table lacks count as good."""
+    """Find grades and awards that the rules forbid. Conditions that no table shows count as met."""
     names = {award.code: award.name for award in rules.awards}
     code_of = cache(lambda text: award_named(text, awards=names))
     gaps = dict.fromkeys(_beyond_a_table(rules))
@@ -178,7 +189,10 @@ def check_rules(summary: CheckedSummary, rules: Regulation) -> None:
 
 
 def _scale(summary: CheckedSummary, rules: Regulation) -> Decimal | None:
-    """Return the regulation's scale, unless the table's is another by far, and not by a bonus."""
+    """Return the regulation's scale, or the table's if that is at least double or at most half.
+
+    A smaller difference is put down to bonus points.
+    """
     table_scale, rule_scale = scale_in(summary.summary.rows[0].table), rules.scale.total
     if not isinstance(rule_scale, Decimal):
         return table_scale
@@ -196,7 +210,7 @@ def _check_award(
     placing: Placing,
     rules: Regulation,
 ) -> None:
-    """Find those who are proposed for an award and lack its points, or exceed its number."""
+    """Find the units proposed for an award that miss its conditions or exceed its quota."""
     number = placing.awards[code].number
     inside = {*places_among([*holders.values()], code, number, (), rules).inside}
     for row, entrant in holders.items():
@@ -234,7 +248,7 @@ def _set_allowed(
 
 
 def _beyond_a_table(rules: Regulation) -> Iterator[str]:
-    """Yield what rules ask for that no summary has."""
+    """Yield a note for each requirement of the rules that a summary has no data to check."""
     conduct = rules.shortcomings, rules.discipline_forms, rules.prosecution
     requirements = {
         "xếp loại tổ chức đảng": rules.party_levels,

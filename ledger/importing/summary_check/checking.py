@@ -1,4 +1,9 @@
-"""Check summaries: each by itself, under given rules, and against its earlier version."""
+"""Check summary tables of scores: each alone, under given rules, and against an earlier version.
+
+A summary (bảng tổng hợp) is an office's spreadsheet with one row per unit, and columns of
+points, totals, ranks and proposed awards. A figure is a numeric cell. The result lists the
+wrong cells, the questions for the user, and what could not be checked.
+"""
 
 from collections.abc import Iterable, Sequence
 from itertools import combinations
@@ -41,10 +46,10 @@ def check_files(
     rules: Regulation | None = None,
     answers: Answers = NOTHING_ANSWERED,
 ) -> list[CheckedSummary]:
-    """Return what is found in each file, given by name and content.
+    """Check each file, given by name and content, and return the results.
 
-    A file with the units of an earlier one is a later version of it. FaultyFiles: some file cannot
-    be read, or has no summary.
+    A file with mostly the units of an earlier one counts as a later version of it. Raises
+    FaultyFiles if a file cannot be read, or has no summary.
     """
     results: list[CheckedSummary] = []
     units: list[set[str]] = []
@@ -165,8 +170,8 @@ def _check_duplicates(summary: CheckedSummary) -> None:
             len({names[row] for row in group}) * 2 <= len(group) - 2
             or not group[0].table.columns.sums
         ):
-            # Its rows may be of several years or places, so only a whole row can be there twice.
-            # A blank line sets off a copy that is meant.
+            # The sheet may list units once per year or place, so only identical rows count.
+            # `row.number - index` changes at a blank line, which sets off an intended copy.
             for index, row in enumerate(group):
                 names[row] = repr(
                     (row.table.sheet.name, row.number - index, row.unit, row.texts, row.figures)
@@ -216,7 +221,7 @@ def _left_out(report: CheckedSummary) -> Iterable[str]:
 
 
 def extent(results: Sequence[CheckedSummary]) -> str:
-    """Return how much was checked, without the earlier versions."""
+    """Return a sentence on how many figures and rows were checked, excluding earlier versions."""
     earlier = {report.earlier for report in results}
     rows = [
         (report, row)

@@ -1,4 +1,9 @@
-"""What the check of a summary finds, and whether that is wrong, a question or unchecked."""
+"""The results of checking a summary table: wrong cells, remarks, questions and unchecked parts.
+
+A relation is a rule that the table seems to follow, such as «H = C + D». Its witnesses are
+the rows that fit it. A cell that breaks a relation is reported as wrong only if the evidence
+(grounds) for the relation suffices; otherwise the user is asked to confirm the relation.
+"""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -22,13 +27,17 @@ CellFindingKind = Literal[
 OPEN = frozenset({"EXPLAINED", "UNMATCHED"})
 """The remarks on an award that only a person can judge."""
 REMARKS = OPEN | {"MOVED", "TIE", "ORDER", "UNRANKED"}
-"""The kinds that a sound table may have."""
+"""The kinds of findings that a correct table may have too."""
 NO_CHANCE = 3
-"""So many rows do not agree by chance."""
+"""The number of rows from which their agreement is no longer put down to chance."""
 
 
 class RelationGrounds(NamedTuple):
-    """What speaks for a relation. Identical rows count once among the `witnesses`."""
+    """The evidence for a relation.
+
+    `witnesses` counts the rows that fit it, identical ones once, and `against` those that do
+    not. `is_stated` means that the table itself states it, as in its headings.
+    """
 
     witnesses: int = 0
     against: int = 0
@@ -42,6 +51,7 @@ class RelationGrounds(NamedTuple):
 
 
 A_GUESS = RelationGrounds()
+"""No evidence at all, so the user is always asked."""
 
 
 class CellFinding(NamedTuple):
@@ -59,7 +69,7 @@ class CellFinding(NamedTuple):
 
 @dataclass(eq=False)
 class CheckedSummary:
-    """A summary with what follows from it."""
+    """A summary table with the results of its check, which the checks fill in as they run."""
 
     file: str
     summary: ClusterSummary
@@ -70,9 +80,9 @@ class CheckedSummary:
     printed: dict[SummaryRow, Decimal] = field(default_factory=dict)
     """The last total of each row that has one."""
     totals: dict[SummaryRow, Decimal] = field(default_factory=dict)
-    """The same, but the sum of its parts where that differs."""
+    """Each row's corrected total: the sum of its parts, where the printed total differs."""
     merits: dict[SummaryRow, Decimal] = field(default_factory=dict)
-    """What each row is ranked by: its total, its per cent, or its sum before a cut."""
+    """The figure by which each row is ranked: its total, percentage, or sum before capping."""
     ranked_whole: bool = False
     """Whether its units are ranked across clusters."""
     places: dict[SummaryRow, int] = field(default_factory=dict)
@@ -80,7 +90,7 @@ class CheckedSummary:
     allowed: dict[SummaryRow, list[str]] = field(default_factory=dict)
     """The names of the grade and the awards that the rules give each row."""
     scale: Decimal | None = None
-    """The points in all to which the rules were applied."""
+    """The scale (the full score) under which the rules were applied."""
     earlier: str = ""
     """The file with the version that it was compared with."""
     answers: Answers = NOTHING_ANSWERED

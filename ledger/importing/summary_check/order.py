@@ -1,7 +1,11 @@
-"""Compare the ranks of a summary with its totals, and report whose rank the review changed.
+"""Check the ranks in a summary table against its totals, and report ranks that the review changed.
 
-Offices rank by cluster or as a whole, and number ties as 1, 1, 3 or 1, 1, 2. The check assumes the
-way that fits most rows, and reports which that is.
+Offices rank by cluster or as a whole, and number ties as 1, 1, 3 or 1, 1, 2. The check
+assumes the way of ranking (`_Ranking`) that fits most rows, and reports which that is.
+
+A scope groups the rows that are ranked together. A misfit is a row whose printed rank is not
+the computed one. A stray is a row that is out of order; one stray can cause many misfits, by
+shifting the ranks of the rows that it passes.
 """
 
 from bisect import bisect_right
@@ -78,7 +82,11 @@ def list_names(rows: Sequence[SummaryRow], figures: Figures | None = None) -> st
 
 
 class _Ranking(NamedTuple):
-    """A way to rank: `by` the total, the notes, the grade first, or the place of a column."""
+    """One way to rank rows within a `scope`.
+
+    `by` is "total", "note" (a figure in the row's note), "grade" (then total), or a column's
+    index. A `sign` of -1 ranks the lowest figure first.
+    """
 
     scope: Scope
     by: str | int = "total"
@@ -103,7 +111,9 @@ class _Ranking(NamedTuple):
         figures = self.figures(ranks, totals)
         strays = {*figures}
         for group in group_rows(figures, self.scope):
-            ends: list[SummaryRow] = []  # of the best run of each length
+            # Find the longest subsequence whose ranks do not decrease; the rest are strays.
+            # `ends[n]` ends the best one of length n + 1, and `before` links to predecessors.
+            ends: list[SummaryRow] = []
             before: dict[SummaryRow, list[SummaryRow]] = {}
             for row in sorted(group, key=lambda row: (-figures[row], ranks[row])):
                 length = bisect_right(ends, ranks[row], key=ranks.__getitem__)
@@ -123,11 +133,12 @@ class _Ranking(NamedTuple):
         return basis + (", số nhỏ đứng trước" if self.sign < 0 else "")
 
     def misfits(self, file_ranks: Figures, totals: Figures) -> dict[SummaryRow, int]:
-        """Return the right rank of each row that has another. Ties may have been decided."""
+        """Map each wrongly ranked row to its right rank. The file may have broken ties."""
         figures = self.figures(file_ranks, totals)
         wrong: dict[SummaryRow, int] = {}
         for group in group_rows(figures, self.scope):
             ranks = rank_rows(group, figures)
+            # The same order, with ties broken as the file breaks them.
             untied_ranks = rank_rows(
                 group, {r: -ranks[r] - file_ranks[r] / _NO_RANK for r in group}
             )
@@ -193,7 +204,8 @@ def check_ranks(summary: CheckedSummary) -> None:
 def _ways(summary: CheckedSummary, ranks: Figures, rank_at: int) -> Iterator[_Ranking]:
     """Yield the ways in which a column may rank, the likeliest first.
 
-    The only rank of a table with a total follows no part of it, and no self-score.
+    If a table has a total and only one rank column, that is assumed not to follow a part of
+    the total, or the self-score.
     """
     first = next(iter(ranks))
     columns, scopes = first.table.columns, _scopes(ranks)
@@ -223,7 +235,10 @@ def _ways(summary: CheckedSummary, ranks: Figures, rank_at: int) -> Iterator[_Ra
 
 
 def _scopes(ranks: Figures) -> list[Scope]:
-    """Return the different ways to divide rows; a column of words does if ranks begin anew."""
+    """Return the distinct ways to group the rows for ranking.
+
+    If ranks restart at 1 several times, each text column is a candidate for grouping too.
+    """
     scopes: list[Scope] = [by_cluster, by_sheet, lambda _: None]
     firsts = [row for row, rank in ranks.items() if rank == 1]
     if len({*ranks.values()}) < len(ranks) * 0.7 and firsts[1:]:
@@ -242,7 +257,10 @@ def _by_text(column: int, row: SummaryRow) -> Hashable:
 
 
 def _meant_way(summary: CheckedSummary, ranks: Figures, rank_at: int) -> _Ranking | None:
-    """Return how a column ranks; ask before the lowest is best, or a part outweighs the total."""
+    """Return how a column ranks; None if no way fits, or while a question is unanswered.
+
+    The user must confirm an unusual way: lowest first, or by a part rather than the total.
+    """
     first = next(iter(ranks))
     columns, is_only = first.table.columns, first in summary.totals and not _rank_columns(first)[1:]
     parts = {
@@ -307,10 +325,10 @@ def _check_column(
         if not 0 < clear[row] - rank <= leeway[way.scope(row)]
     }
     with_bad_sum = {row for row in wrong if summary.printed.get(row) != summary.totals.get(row)}
-    # A rank that only follows from another row's sum is not told.
+    # Do not report a rank that is wrong only because of another row's wrong sum.
     wrong = {row: rank for row, rank in wrong.items() if row in with_bad_sum or row in as_added}
     strays = way.strays(clear, summary.printed) if wrong else set()
-    # A stray shifts those it ties with.
+    # Do not report the rows that tie with a stray: it has shifted their ranks.
     stray_ties = {(way.scope(row), figures[row]) for row in strays}
     wrong = {
         row: rank
@@ -395,7 +413,7 @@ def _report_ties(
 
 
 def _report_moves(summary: CheckedSummary, rows: Sequence[SummaryRow]) -> None:
-    """Remark on each cut or raise that moved its unit."""
+    """Remark on each unit whose rank changed because the review changed its self-score."""
     self_scores = {
         row: total
         for row in rows

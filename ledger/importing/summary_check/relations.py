@@ -1,8 +1,9 @@
-"""Find from the figures how a column follows from others: a sum, a mean, a difference, a share.
+"""Infer from a table's numbers how a column is computed: as a sum, mean, difference or share.
 
-Runs of neighbouring columns are tried on a few rows, and only what fits there on all.
-
-Trying every subset of columns would be slow, and would find relations that hold by chance.
+A relation is such a formula together with the rows that fit it and those that do not. A run
+is a sequence of neighbouring columns. Runs are first tried on a few sample rows (probes), and
+only those that fit there are tried on all rows. Trying every subset of columns would be slow,
+and would find relations that hold by chance. A column's step is its precision, such as 0.01.
 """
 
 from collections import Counter
@@ -22,6 +23,7 @@ _ZERO, _ONE, _HUNDRED = Decimal(0), Decimal(1), Decimal(100)
 USUAL_SCALES = (_HUNDRED, Decimal(1000))
 _FINEST = Decimal("0.00001")
 _GIVEN = frozenset({"place", "maximum", "bonus", "penalty"})
+"""The kinds of columns that are inputs, for which no formula is sought."""
 _RESULTS = frozenset({"total", "subtotal", "percent"})
 _PROBES, _NEAR, _LONGEST = 5, 4, 14
 
@@ -57,7 +59,7 @@ class Formula(NamedTuple):
         return any(weight < 0 and column.kind != "penalty" for column, weight in self.weights)
 
     def is_telling(self, row: SummaryRow) -> bool:
-        """Return whether a row is evidence: in others the result only repeats one cell."""
+        """Return whether a row is evidence; it is not if its result merely repeats one cell."""
         figures = [figure for c, _ in self.weights if (figure := row.figures.get(c.at))]
         enough = 1 if self.base or not self.weights[1:] else 2
         return len({*figures} if self.mean else figures) >= enough
@@ -83,13 +85,16 @@ class Formula(NamedTuple):
 
 
 class Relation(NamedTuple):
-    """How a column follows from others, and what the rows say of that."""
+    """A formula for a column, tested on `rows`.
+
+    `says` is the formula as text, and `right` the number of distinct rows that fit it.
+    """
 
     formula: Formula
     says: str
     right: int
     wrong: Mapping[SummaryRow, Decimal]
-    """What the rows that do not fit should have."""
+    """The expected value of each row that does not fit."""
     rows: Sequence[SummaryRow]
 
     @property
@@ -114,6 +119,7 @@ class FigureTable:
         for column in rows[0].table.columns.figures:
             figures = (row.figures[column].normalize() for row in rows if column in row.figures)
             if places := sorted(min(int(figure.as_tuple().exponent), 0) for figure in figures):
+                # Ignore the eighth of the cells with the most decimals, as outliers.
                 self.steps[column] = max(_ONE.scaleb(places[len(places) // 8]), _FINEST)
                 self.decimals[column] = -places[0]
         self.columns = [c for c in rows[0].table.columns.figures.values() if c.at in self.steps]
@@ -203,7 +209,7 @@ class FigureTable:
         return (step + parts / abs(formula.divisor(row))) / 2
 
     def add_relations(self, relations: dict[FigureColumn, Relation]) -> None:
-        """Give each column without a relation that holds the best one that the figures show."""
+        """Add to `relations` the best-fitting formula for each column that has no reliable one."""
         known_parts = {
             part for relation in relations.values() if relation.right for part in relation.parts
         }
@@ -277,7 +283,10 @@ class FigureTable:
     def _runs(
         self, total: FigureColumn, line: Sequence[FigureColumn], probes: Sequence[SummaryRow]
     ) -> Iterator[Formula]:
-        """Yield the sums and means that come near a column, of runs beside it or at a far end."""
+        """Yield the sums and means of runs in `line` that nearly match `total` on the probes.
+
+        A run starts beside that column, or at the far end of the line.
+        """
         sides = [c for c in line[::-1] if c.at < total.at], [c for c in line if c.at > total.at]
         is_likely = total.kind == "total" or total in (*self.columns[:3], *self.columns[-3:])
         is_dense = len(line) * 2 > len(self.columns) + 1
@@ -296,7 +305,10 @@ class FigureTable:
     def _hits(
         self, total: FigureColumn, terms: Sequence[tuple[FigureColumn, Decimal]], row: SummaryRow
     ) -> Iterator[tuple[int, bool, Decimal]]:
-        """Yield length, whether it is a mean, and base, of each start of a run that fits a row."""
+        """Yield (length, is a mean, base) for each prefix of `terms` that gives a row's total.
+
+        The base is a starting score of 100 or 1000, to which bonuses and penalties are added.
+        """
         running = count = _ZERO
         figure, step, is_outside = row.figures[total.at], self.steps[total.at], True
         for length, (column, weight) in enumerate(terms, 1):
@@ -320,7 +332,7 @@ class FigureTable:
                 yield length, True, _ZERO
 
     def _pairs(self, total: FigureColumn) -> Iterator[Formula]:
-        """Yield the shares and differences of the columns before one."""
+        """Yield the ratios, percentages and differences of the columns left of `total`."""
         before = [c for c in self.columns[::-1] if c.at < total.at]
         is_likely = total.kind != "part" or total in self.columns[-_NEAR:]
         landmarks = [c for c in before if c.kind in {"maximum", "total"}][:_NEAR]

@@ -21,7 +21,7 @@ Khối tổ dân phố;Tổ dân phố Mẫu Bắc;61;25;90;86;4;"""
 
 
 def sample() -> bytes:
-    """Return it as a workbook."""
+    """Return the sample summary as an .xlsx workbook."""
     rows = [
         tuple(Decimal(cell) if cell[:1].isdigit() else cell for cell in line.split(";"))
         for line in _ROWS.splitlines()

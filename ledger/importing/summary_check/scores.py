@@ -1,4 +1,9 @@
-"""The criteria and points that scorecards take from a summary."""
+"""Derive scorecards' criteria and points from a summary table, which has one row per unit.
+
+A layer is a stage of scoring: the unit's self-score (`own`) or the cluster's review. A group
+is a set of criteria that has a column in the table. If the groups add up to the total in each
+layer, each becomes a line of the scorecard; otherwise the card has one line, for the total.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
@@ -18,7 +23,7 @@ _MAXIMUM = re.compile(r"\s*\([^()]*\d[^()]*\)")
 
 
 def unfit_for_cards(rows: Sequence[SummaryRow]) -> Iterator[FileFault]:
-    """Yield what a check accepts and a scorecard does not: no total, or one that is not points."""
+    """Yield a fault for each table without a total, and each total that is not valid as points."""
     for table in dict.fromkeys(row.table for row in rows if not totals_in(row.table)):
         says = "chưa rõ cột nào là tổng điểm; hãy chọn ở đầu cột"
         yield FileFault(table.file, 0, "", says, sheet=table.sheet.name)
@@ -74,7 +79,10 @@ class SummaryScores:
     def points(
         self, row: SummaryRow, total: FigureColumn, leaves: Mapping[str, Leaf]
     ) -> LinePoints | None:
-        """Return a layer of a row by the codes of a card's lines; None if it has other lines."""
+        """Return a row's points in the layer of `total`, by the criterion codes in `leaves`.
+
+        Returns None if those criteria do not match the table's groups.
+        """
         if len(leaves) == 1:
             return dict.fromkeys(leaves, row.figures[total.at])
         codes = {plain(leaf.name): code for code, leaf in leaves.items()}

@@ -1,6 +1,9 @@
-"""Add up the rows of a summary, and compare its figures with their maxima.
+"""Check the sums in a summary table (one row per unit), and its figures against their maxima.
 
-Headings tell which layers and groups make a total; the figures tell the rest (`relations.py`).
+A group is a set of criteria that has a column. A layer is a stage of scoring, such as the
+self-score or the review; a group may have one column for each. An `Addition` is a sum that
+the headings suggest. Other formulas are inferred from the numbers, in `relations.py`.
+A cut is the capping of a sum at the scale, which is the full score.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -72,13 +75,13 @@ class Addition(NamedTuple):
         return min(row_sum, self.cut) if row_sum and self.cut else row_sum
 
     def fits(self, row: SummaryRow) -> bool | None:
-        """Return whether a row has the expected total; None: it cannot be told."""
+        """Return whether a row has the expected total; None if a figure is missing."""
         expected = self.expected(row)
         total = row.figures.get(self.total.at)
         return None if expected is None or total is None else expected == total
 
     def with_cuts(self, highest: Decimal) -> Iterator[Addition]:
-        """Yield it as it is, and cut to the highest total if the headings state that scale."""
+        """Yield this sum, and a variant capped at `highest` if the headings give that scale."""
         scale = Addition(self.total, tuple(t for t in self.terms if t[-1].kind != "bonus")).most
         yield self
         if self.terms[1:] and highest in {self.total.most, scale}:
@@ -95,7 +98,7 @@ class Addition(NamedTuple):
 
 
 def totals_in(table: SummaryTable) -> list[FigureColumn]:
-    """Return the columns with totals, the one that counts last."""
+    """Return a table's total columns: self-scores first, and the final total at the end."""
     totals = (column for column in table.columns.figures.values() if column.kind == "total")
     return sorted(totals, key=lambda column: (column.layer != "own", column.at))
 
@@ -228,7 +231,10 @@ def check_sums(summary: CheckedSummary, table: SummaryTable, rows: Sequence[Summ
 
 
 def _is_other_layer(total: FigureColumn, relations: Mapping[FigureColumn, Relation]) -> bool:
-    """Return whether the parts of a total fit another better: most self-scores equal the review."""
+    """Return whether a total's inferred parts fit the total of another layer better.
+
+    Most self-scores equal the review, so the same parts can seem to explain both totals.
+    """
     relation = relations[total]
     if not relation.wrong:
         return False
@@ -269,7 +275,10 @@ def _accept_relation(
     relation: Relation,
     addition: Addition | None,
 ) -> Relation | None:
-    """Return a relation with the rows that it may judge; None if it may judge none."""
+    """Return a relation, limited to the rows that it can judge; None if it is not accepted.
+
+    If the evidence is weak, the user is asked to confirm it.
+    """
 
     def is_confirmed(rows: Sequence[SummaryRow], prefix: str = "") -> bool:
         example = f"{len(rows)}/{len(relation.rows)} dòng, như {rows[0].unit}"
@@ -300,7 +309,7 @@ def _accept_relation(
 def _main_column(
     table: SummaryTable, figures: FigureTable, relations: Mapping[FigureColumn, Relation]
 ) -> FigureColumn | None:
-    """Return the total that counts: by its heading, or as the one that the others lead to."""
+    """Return the final total's column: by its heading, or as the result that others feed into."""
     in_use = {part for relation in relations.values() for part in relation.parts}
     scores = [
         column
@@ -427,7 +436,7 @@ def _set_totals(
 
 
 def scale_in(table: SummaryTable) -> Decimal | None:
-    """Return the points in all that a table's headings state, with the bonus."""
+    """Return the full score, with the bonus, that a table's headings state, or None."""
     parts = (
         addition.most for total in totals_in(table)[-1:] for addition in _candidates(table, total)
     )
