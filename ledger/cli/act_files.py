@@ -1,7 +1,7 @@
 """Read a file of commands (`acts.toml`), for source documents that have no table.
 
-Each entry equals one `thidua act` and is one transaction. Its key is the command's id, so a second
-run skips the entry, and refuses it if it has changed.
+An "act" is a command to the ledger. Each entry equals one `thidua act` and is one transaction.
+Its key is the idempotency key: a second run skips the entry, or refuses it if it has changed.
 """
 
 import json
@@ -29,7 +29,7 @@ from ledger.kernel.system_errors import is_there
 from ledger.ledger import Ledger
 
 TURN = FileGlance(kind=proposals.BALLOT).turn
-"""Its place among files: after what sets scores and ratings, before the steps to an award."""
+"""This file's sort key in a run: after files of scores and ratings, before those on awards."""
 
 
 class _EntryInFile(BaseModel):
@@ -52,7 +52,10 @@ class ActEntry(NamedTuple):
     papers: list[SentFile]
 
     def record(self, ledger: Ledger, by: Actor, *, dry: bool) -> Receipt:
-        """Record it unless its key was used. Refused: the key was used for something else."""
+        """Execute the command, or return its earlier receipt if its key was used before.
+
+        Raises KeyReused if the key was used for different content.
+        """
         first = ledger.journal.of_command(by.person, self.key)
         try:
             receipt = submit(
@@ -83,7 +86,7 @@ class ActEntry(NamedTuple):
 
 
 def read_acts(file: Path) -> list[ActEntry]:
-    """Return the entries of a file. Invalid: it has errors, and all are named."""
+    """Return the entries of a file. Raises Invalid, listing all errors, if it has any."""
     try:
         document = tomllib.loads(text_of(file), parse_float=str)
     except (ValueError, RecursionError) as error:

@@ -1,4 +1,4 @@
-"""Keeps the English catalogue: it has exactly the texts that the program asks it for."""
+"""Regenerate the English gettext catalogue, so that it has exactly the texts in use."""
 
 import ast
 from collections.abc import Iterator
@@ -19,7 +19,7 @@ _COMMENT = """\
 
 
 class _Undated(Catalog):
-    """Names no day and no version of Babel, so that the same texts give the same files."""
+    """A catalogue without date or Babel version in its header, so that output is reproducible."""
 
     mime_headers = (("Language", "en"), ("Content-Type", "text/plain; charset=utf-8"))  # type: ignore[assignment]
 
@@ -45,7 +45,7 @@ def _literals(argument: ast.expr) -> Iterator[str]:
 
 
 class Catalogue:
-    """The catalogue of a clone, which notes every text that it is asked for."""
+    """The translations in a source checkout; records each text that is looked up."""
 
     def __init__(self, root: Path) -> None:
         with (root / SOURCE).open("rb") as source:
@@ -59,7 +59,7 @@ class Catalogue:
         return self._known.get(text) or text
 
     def missing(self) -> list[str]:
-        """Return the asked texts that have no translation, or one with other fields."""
+        """Return the looked-up texts whose translation is absent or has other placeholders."""
         return sorted(
             text
             for text in self._asked

@@ -1,4 +1,4 @@
-"""What commands read and print: files, answers and errors. It loads no part of the ledger."""
+"""File input and console output for commands. It imports nothing that loads the ledger."""
 
 import os
 import sys
@@ -31,9 +31,9 @@ UNKNOWN = both(
 
 
 def expect_writable(file: Path, *, creates_folders: bool = True) -> None:
-    """Check before long work that a file can be written. CannotRun names directory and account.
+    """Check, before long work starts, that a file can be written. Raises CannotRun if not.
 
-    `creates_folders`: missing directories will be created.
+    Set `creates_folders` if the caller will create missing directories.
     """
     folder = file.absolute().parent
     while creates_folders and not os.path.lexists(folder):
@@ -125,7 +125,7 @@ def refusal_lines(answer: LedgerError) -> Iterator[str]:
 
 
 def _clause(clause: str, rules: Regulation) -> str:
-    """Return a clause, with its regulation if that is the construction."""
+    """Return a clause's citation in brackets, naming the regulation unless it is the default."""
     if not rules.is_shipped:
         return f" ({rules.cited(clause)})"
     if rules.id == DEFAULT:
@@ -163,12 +163,12 @@ def complain(text: str) -> None:
 
 
 def say_json(answer: BaseModel) -> None:
-    """Print the body of a route."""
+    """Print a query result as JSON, exactly as the API returns it."""
     say(answer.model_dump_json())
 
 
 def end_with_json(answer: BaseModel, *, wanted: bool) -> None:
-    """Print the body of a route and end the command, if `--json` asks for that."""
+    """If `wanted` (the `--json` option), print a query result as JSON and exit."""
     if wanted:
         say_json(answer)
         raise typer.Exit

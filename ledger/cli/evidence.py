@@ -1,4 +1,8 @@
-"""Commands that create and verify evidence bundles, and print the policy for verifiers."""
+"""Commands that create and verify evidence bundles, and print the policy for verifiers.
+
+A bundle is a zip of the events on one unit's score or one disagreement, with proofs that an
+outsider can check. The policy lists the keys of the log and witnesses that a verifier trusts.
+"""
 
 import time
 from pathlib import Path
@@ -125,7 +129,11 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
 def _write_bundle(
     ledger: Ledger, made: int, file: Path, wait: int, again: str, *, replace: bool
 ) -> None:
-    """Write a bundle to a file, once a checkpoint covers it."""
+    """Wait up to `wait` seconds for a checkpoint to cover a bundle, then write it to a file.
+
+    `made` is the position of the event that created the bundle. If no checkpoint comes, exit
+    with 2 and suggest the shell command `again`.
+    """
     is_proven = wait_for_proof(ledger, made, wait).size is not None
     proof = proof_words(ledger, made)
     if not is_proven:

@@ -49,7 +49,7 @@ _MOMENTS = (
 
 @contextmanager
 def reading_ledger(*, rehearsing: bool = False) -> Iterator[Ledger]:
-    """Yield the configured ledger for reading, or for rehearsing acts that it will not record."""
+    """Yield the configured ledger for reading or, with `rehearsing`, for dry runs of commands."""
     with configured(Settings()) as ledger, _citing(ledger):
         if not ledger.journal.head()[0]:
             say(tr("sổ còn trống: chưa ghi sự kiện nào"), err=True)
@@ -64,7 +64,7 @@ def reading_ledger(*, rehearsing: bool = False) -> Iterator[Ledger]:
 
 
 def _with_codes(ledger: Ledger, sought: Sought) -> str:
-    """Return a refusal with the codes that exist, unless the sought one is among them."""
+    """Return a "not found" message that lists the existing codes and suggests a near match."""
     known_codes = sorted(
         stream.removeprefix(sought.prefix) for stream in ledger.journal.streams(sought.prefix)
     )
@@ -87,11 +87,11 @@ def _with_codes(ledger: Ledger, sought: Sought) -> str:
 def recording(
     *, as_owner: bool = False, recovers: bool = False, advice: str = UNKNOWN
 ) -> Iterator[Ledger]:
-    """Yield the configured ledger for recording, over the service's address or the owner's.
+    """Yield the configured ledger for writing, as the service's database role or as the owner.
 
-    `recovers`: a key that the ledger does not know may be announced. LedgerBehind: the ledger lacks
-    signed or witnessed events; this is checked first. `advice` is added to a failure of the
-    disk or the database.
+    `recovers` allows announcing a signing key that the ledger does not know. `advice` is added
+    as a note to disk and database errors. Raises LedgerBehind, before anything is written, if
+    the ledger lacks events that were signed or witnessed.
     """
     with configured(Settings(), write=True, as_owner=as_owner, recovers=recovers) as ledger:
         try:
@@ -129,7 +129,10 @@ def day(option: datetime | None) -> date | None:
 
 
 def actor(option: str, ledger: Ledger | None = None) -> Actor:
-    """Return the actor in `--as`, by code or by a login of the ledger. BadParameter."""
+    """Parse `--as PERSON:BODY:ROLE`; with `ledger`, PERSON may be a login name.
+
+    Raises BadParameter if the option is malformed.
+    """
     from ledger.accounts.local_accounts import person_called  # noqa: PLC0415 — it loads acts
 
     parts = option.rsplit(":", 2)

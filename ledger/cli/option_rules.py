@@ -50,12 +50,12 @@ ENABLES = {
 
 
 class StrictCommand(TyperCommand):
-    """A command that refuses what the tables forbid, and a second value for one option."""
+    """A command that enforces `EXCLUDES` and `ENABLES`, and refuses a repeated single option."""
 
     context_class = LocalisedContext
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:  # noqa: ANN401 — not exported
-        """Parse the arguments. BadParameter: one of them would have no effect."""
+        """Parse the arguments. Raises BadParameter if one of them would have no effect."""
         values, _, parameters = self.make_parser(ctx).parse_args([*args])
         rest = super().parse_args(ctx, args)  # `--help` ends the program here
         given_parameters = [

@@ -22,7 +22,10 @@ Replace = Annotated[bool, typer.Option("--replace", help="Thay tệp đã có c�
 
 
 def write_files(files: Mapping[Path, bytes], *, replace: bool) -> None:
-    """Write files atomically. CannotRun: a name is taken by other content; none was written."""
+    """Write files atomically.
+
+    Without `replace`, raises CannotRun before writing if any file exists with other content.
+    """
     changed_files = [
         file
         for file, content in files.items()
@@ -37,7 +40,7 @@ def write_files(files: Mapping[Path, bytes], *, replace: bool) -> None:
 
 
 def expect_free(files: Iterable[Path], *, replace: bool) -> None:
-    """Check that files can be written without a loss. CannotRun names all that are in the way."""
+    """Raise CannotRun if any file cannot be written, or exists and `replace` is not set."""
     existing = []
     for file in files:
         expect_writable(file)

@@ -44,7 +44,10 @@ def program_name() -> str:
 
 
 def pasteable(*words: str, data: Path | None = None, ledger: str | None = None) -> str:
-    """Return a command for the chosen ledger, for the one in `data`, or for a `ledger` of many."""
+    """Return a shell command that runs `words` on the current ledger.
+
+    To target another, give its `data` directory, or its name as `ledger` in a service of many.
+    """
     variables = dict(_variables()) | ({"THIDUA_DATA": shlex.quote(str(data))} if data else {})
     options = ["--ledger", ledger] if ledger else [] if data else _options
     settings = (f"{name}={value}" for name, value in variables.items())

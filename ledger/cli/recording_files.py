@@ -1,4 +1,8 @@
-"""The command that records an office's tables, as the page «Ghi từ tệp» does."""
+"""`thidua record`: import an office's tables and command files, like the page «Ghi từ tệp».
+
+If a table is ambiguous, the importer asks "questions", which `--choose` answers, or reports
+what it assumed. Files are recorded in a fixed order (`turn`), scores before awards.
+"""
 
 import json
 import shlex
@@ -30,7 +34,7 @@ from ledger.tables.files.limits import READ_BYTES, reading_in_time
 
 _FIGURE = re.compile(r"[\d.,]+")
 _OF_UNIT = re.compile(r"-[A-Z\d].*")
-"""The end of a question's name, from the code of its unit on."""
+"""Matches the unit's code and all that follows it in a question's name."""
 _RUN_AGAIN = (
     "Có thể đã ghi một số tệp. Hãy chạy lại đúng lệnh này: điều đã ghi không bị ghi hai lần"
 )
@@ -122,9 +126,10 @@ def record_command(
 def _record_entry(
     ledger: Ledger, actor: Actor, entry: ActEntry, *, dry: bool, brief: bool, is_behind: bool
 ) -> bool:
-    """Record and print an entry of a file of acts; return whether a dry run skipped it.
+    """Record and print one entry of a command file; return whether a dry run left it unrecorded.
 
-    `is_behind`: the dry run skipped an earlier act, so a refusal proves nothing.
+    `is_behind` means that the dry run left an earlier entry unrecorded. A refusal may then be
+    due to that, so it is reported without stopping.
     """
     title = f"{ACTIONS[entry.act].says} ({entry.key})"
     try:
@@ -144,7 +149,7 @@ def _record_entry(
 
 
 def _say_recorded(ledger: Ledger, receipt: Receipt, *, brief: bool, title: str = "") -> None:
-    """Print the events, or `brief`ly their counts or the act's `title`; a correction in full."""
+    """Print a receipt's events; with `brief`, only `title` or counts, except for corrections."""
     if not brief or not receipt.events or any(event.corrects for event in receipt.events):
         say_receipt(ledger, receipt)
         return
@@ -159,7 +164,7 @@ def _say_recorded(ledger: Ledger, receipt: Receipt, *, brief: bool, title: str =
 
 
 def _say_reading_briefly(file: WholeFile) -> None:
-    """Print how a file was understood; what is said alike of several units is said once."""
+    """Print how a file was interpreted, merging remarks that differ only by unit or number."""
     remarks = [(_FIGURE.sub("", line.partition(": ")[2] or line), line) for line in file.remarks]
     assumptions = [
         ((_OF_UNIT.sub("", field.name), field.value if field.choices else ""), _answer(field))
@@ -197,7 +202,7 @@ def _answer(field: FormField) -> str:
 
 
 def _answers(paths: Sequence[Path], choices: Sequence[str]) -> dict[Path, dict[str, str]]:
-    """Return each file's answers; one that names no file is for all."""
+    """Parse the `--choose` options into answers by file; one without a file applies to all."""
     answers: dict[Path, dict[str, str]] = {path: {} for path in paths}
     for key, value in map(name_and_value, choices):
         file, _, question = key.rpartition(":")

@@ -17,14 +17,14 @@ from ledger.kernel.terminal import escape_controls
 
 All = Annotated[bool, typer.Option("--all", help="In đầy đủ, không rút gọn cho vừa màn hình.")]
 _TO_COPY = re.compile(r"\bthidua |(?:^|[\s«'(=])[.~]*/\S|^— ")
-"""Finds a command, a path or a note's signature. Its line is left for the terminal to fold."""
+"""Matches a command, path or signature line; it is not wrapped, so that it can be copied."""
 _MARGIN = re.compile(r" *(?:(?:[+−]?\d[\d.,]*×?  |\d+\. |· ) *)?")
 _LEAST_ROWS = 3
 _ALL_HINT = phrase("Xem đầy đủ: thêm --all")
 
 
 class ShortAnswer(NamedTuple):
-    """An answer that is a list, as `show` takes it. Only a terminal cuts it to its height."""
+    """The arguments of `show`: a list with header and footer, truncated only on a terminal."""
 
     head: Sequence[str]
     rows: Sequence[str]
@@ -33,7 +33,7 @@ class ShortAnswer(NamedTuple):
     abridged: bool = True
 
     def print(self, *, whole: bool) -> None:
-        """Print it once; `whole`: it has the rows of `--all`, and is never cut."""
+        """Print the list; with `whole` (the `--all` option) it is never truncated."""
         if is_brief(whole=whole):
             show(self.head, self.rows, self.foot, noun=self.noun, abridged=self.abridged)
         else:
@@ -56,7 +56,7 @@ def is_brief(*, whole: bool = False) -> bool:
 
 
 def wrap_for_terminal(*texts: str) -> list[str]:
-    """Return the lines of texts at the terminal's width, hanging behind a number or a bullet."""
+    """Wrap texts to the terminal's width, with a hanging indent after a number or bullet."""
     width = get_terminal_size().columns
     lines = []
     for line in (
@@ -83,10 +83,10 @@ def show(
     noun: str | None = None,
     abridged: bool = True,
 ) -> None:
-    """Print three paragraphs, without their empty texts.
+    """Print header, rows and footer as paragraphs, skipping empty texts.
 
-    With a `noun` to count them by, rows beyond the screen are left out. `abridged`: `--all` says
-    more even if every row fits.
+    If `noun` names what the rows are, those beyond the screen's height are replaced by a count.
+    `abridged` adds the hint about `--all` even when every row fits.
     """
     top, bottom = wrap_for_terminal(*head), wrap_for_terminal(*foot)
     room = get_terminal_size().lines - len(top) - len(bottom) - 5  # gaps, count, hint and prompt

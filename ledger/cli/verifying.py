@@ -134,7 +134,10 @@ def _save_checkpoint(file: Path, result: VerificationResult, *, replace: bool) -
 def _verify(
     settings: Settings, request: Request, *, is_own: bool, quiet: bool
 ) -> VerificationResult:
-    """Verify. Only the ledger's own policy gives a verdict: a wrong one fails any ledger."""
+    """Verify the ledger, and store the verdict only if `is_own`: its own policy was used.
+
+    A policy supplied by the user could be wrong, and would then fail any ledger.
+    """
     with progress_bar(both("Đang kiểm chứng", "Verifying"), quiet=quiet) as progress:
         if is_own:
             return verify_and_note(settings, request, progress).result
@@ -163,9 +166,9 @@ def note_verdict(settings: Settings, result: VerificationResult) -> None:
 
 
 def _lines(request: Request, result: VerificationResult, *, show_all: bool) -> Iterator[str]:
-    """Yield the findings, how far the checks went, and the verdict, which scripts read last.
+    """Yield the findings, how far the checks went, and last the verdict, which scripts read.
 
-    Unless `show_all`, each check shows only its first findings, so that it hides no other's.
+    Unless `show_all`, each check lists only its first findings, so none crowds out the others.
     """
     counts = Counter[str]()
     findings = (*result.findings, *result.erased, *result.noted)

@@ -1,4 +1,4 @@
-"""A further process of `thidua serve`, which starts it: `python -m ledger.cli.worker`."""
+"""The entry point of the additional worker processes that `thidua serve` starts."""
 
 import gc
 

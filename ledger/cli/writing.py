@@ -1,6 +1,8 @@
-"""Commands that record: any act, a season's files, and roles.
+"""Commands that write to the ledger: any act, a season's files, and roles.
 
-Each names a person and a role with `--as`, and the policy of rights applies.
+An "act" is a command to the ledger. Like an API request, it has `path` parameters and a
+`body`; `papers` are its attached files. To "rehearse" an act is to run it without recording.
+Each command names a person and a role with `--as`, and the usual permissions apply.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -164,7 +166,7 @@ def _advising(
     actor: Actor,
     locate_errors: Callable[[LedgerError], LedgerError],
 ) -> Iterator[None]:
-    """Make a refusal name its lines or options, and add to a denial what would work instead."""
+    """Add file lines or option names to a refusal, and suggested remedies to a denial."""
     try:
         yield
     except NotAllowed as denial:
@@ -187,7 +189,10 @@ def submit(
     command: str | None,
     dry: bool = False,
 ) -> Receipt:
-    """Record an act and store the files that its body names, together; nothing if it is `dry`."""
+    """Record an act and its attached files atomically; with `dry`, only rehearse it.
+
+    `command` is the idempotency key.
+    """
     if not (papers or dry) or (command and ledger.journal.of_command(by.person, command)):
         return with_outdated(ledger, body, put(ledger, name, path, body, by=by, command=command))
     storing = ledger.expecting(paper.sha256 for paper in papers)
@@ -202,14 +207,17 @@ def submit(
 
 
 def with_files(body: BaseModel, papers: Sequence[SentFile]) -> BaseModel:
-    """Return a body whose documents name these files. BadParameter: a field has no document."""
+    """Return a copy of `body` whose documents refer to the attached files by hash.
+
+    Raises BadParameter if a file's field holds no document, or one that has a file already.
+    """
     for paper in papers:
         body = _with_file(body, paper.field.split("."), paper)
     return body
 
 
 def paper_file(path: Path, field: str = "") -> SentFile:
-    """Return a file to attach. BadParameter: the ledger does not store such a file."""
+    """Read a file to attach. Raises BadParameter if the ledger does not accept such a file."""
     paper = SentFile(field, path.name, content_of(path, FILE_BYTES + 1))
     if paper.fault:
         raise typer.BadParameter(paper.fault)
@@ -217,7 +225,7 @@ def paper_file(path: Path, field: str = "") -> SentFile:
 
 
 def _with_file(part: object, steps: Sequence[str], paper: SentFile) -> Any:  # noqa: ANN401 — any part
-    """Return a part of a body in which the document at a path names a file."""
+    """Return a copy of `part` with `paper` attached to the document at the field path `steps`."""
     match part, steps:
         case DocumentRef(file=None) as document, []:
             return DocumentRef(
@@ -239,6 +247,7 @@ def _say_refused_besides(
     locate_errors: Callable[[LedgerError], LedgerError],
     actor_option: str,
 ) -> None:
+    """Dry-run the parseable part of an invalid body, and print any further refusals."""
     with reading_ledger(rehearsing=True) as ledger:
         author = actor(actor_option, ledger)
         refusal = refused_besides(ledger, name, path, partly.value, partly.unread, by=author)

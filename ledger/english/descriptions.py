@@ -1,4 +1,7 @@
-"""Descriptions in English. They are put together from sentences, so the catalogue has sentences."""
+"""Translate help texts and schema descriptions to English, one sentence at a time.
+
+Descriptions are assembled from shared sentences, so the catalogue's entries are sentences.
+"""
 
 import re
 from typing import Any
@@ -46,8 +49,9 @@ def _is_vietnamese(text: str) -> bool:
 def in_english(schema: Any, name: str = "") -> Any:  # noqa: ANN401 — any JSON
     """Return a copy of a JSON Schema or an OpenAPI document with English descriptions.
 
-    Titles stay, because generated clients take names from them. So the description of a property
-    begins with its Vietnamese title in English. `name` is that of a property.
+    Titles stay, because generated clients take names from them. Instead, a property's
+    description begins with its translated title. `name` is the property's name, if `schema`
+    describes one.
     """
     if isinstance(schema, list):
         return [in_english(part) for part in schema]

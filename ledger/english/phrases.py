@@ -1,7 +1,8 @@
-"""Sentences with figures and names in them, whose English comes from the catalogue.
+"""Vietnamese message templates with values, whose English comes from the catalogue.
 
-A phrase is its Vietnamese text for everything that stores, hashes, caches or compares it. Only a
-command that prints it asks for the English, so nothing else depends on the reader's language.
+A phrase is a `str` holding the Vietnamese text, and is stored, hashed, cached and compared as
+such. Only a command that prints it asks for the English, so nothing else depends on the
+reader's language.
 """
 
 from collections.abc import Mapping

@@ -33,7 +33,7 @@ def awards_command(
 
 
 def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
-    """Yield a count of the awards, then quotas and awards: all, or those that need a look."""
+    """Yield counts, then quotas and awards: all if `whole`, else only those needing attention."""
     position, awards = answer.as_of.position, answer.awards
     ends = open_ends(
         awards, loose_ends(words.ledger, answer.season, as_of=position, valid_on=answer.valid_on)

@@ -1,4 +1,8 @@
-"""Commands that show a disagreement's rounds, and the hearing file on which the council decided."""
+"""Commands that show a disagreement's rounds, and the hearing file on which the council decided.
+
+The "matter" is what is disputed. The hearing file is the record that was sealed with a hash
+when the disagreement was reported to the council.
+"""
 
 from collections.abc import Iterator
 from typing import Annotated
@@ -201,7 +205,7 @@ def _contents(file: HearingFile) -> Iterator[str]:
 
 
 def _procedure(words: AnswerWords, procedure: ProcedureHeard) -> Iterator[str]:
-    """Yield each sealed finding, worded from its code, and then its sealed sentence."""
+    """Yield each procedural finding in the file, in today's wording and then as it was sealed."""
     yield tr(
         "Phát hiện về trình tự, theo sổ đến vị trí {event}, ngày {day}: {count}",
         event=procedure.at, day=procedure.on, count=len(procedure.findings),

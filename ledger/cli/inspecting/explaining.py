@@ -1,4 +1,9 @@
-"""The command that explains a figure step by step."""
+"""`thidua explain`: show how a unit's total, or one criterion's points, came about.
+
+A "line" is a criterion on the unit's scorecard, and a "step" an event that set its points.
+A "posting" is one change of the total, as in bookkeeping; a "remainder" is a posting that no
+valid event explains. A "paper" here is a reprimand, which costs points.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -124,6 +129,7 @@ def explanation_lines(
 
 
 def _criterion(line: LineExplained) -> str:
+    """Return a criterion's heading: its name, current points and maximum."""
     has = tr("nhóm tiêu chí" if line.heading else "{points} điểm", points=points(line.latest))
     if line.rest_of:
         return tr("Phần chênh ở {figure}: {points}", figure=stated_figure(line.rest_of), points=has)
@@ -132,6 +138,7 @@ def _criterion(line: LineExplained) -> str:
 
 
 def _open_disagreements(words: AnswerWords, card: Explanation, codes: list[str]) -> Iterator[str]:
+    """Yield the unit's unresolved disagreements on the criteria `codes`; all if that is empty."""
     reckoning = words.ledger.reckoning(words.cut)
     for stream, past in reckoning.histories(
         reckoning.streams(Dispute.stream_prefix(card.season))
@@ -256,7 +263,7 @@ def _step_figures(step: FigureStep) -> str:
 
 
 def _notes(step: FigureStep, posting: PostingView | None) -> Iterator[str]:
-    """Yield what a reader must know of a step beside its figures, or of one `posting` of it."""
+    """Yield warnings on a step or its `posting`: overruled, conflict of interest, or restated."""
     if step.overruled_by and not (posting and posting.criterion is None):
         yield tr(
             "Điểm này không được tính, vì Hội đồng đã quyết định ở sự kiện {event}.",
@@ -297,6 +304,7 @@ def _reprimand(paper: ReprimandTold) -> str:
 
 
 def _proof(proof: ProofTold) -> str:
+    """Return a sentence on whether independent witnesses have confirmed the data."""
     if proof.stopped:
         return tr("Việc chứng thực sổ ĐÃ DỪNG: hãy chạy «thidua verify».")
     if proof.state is not Proven.WITNESSED:

@@ -1,4 +1,8 @@
-"""The command `outcomes`: who gained and who lost, and by which papers."""
+"""`thidua outcomes`: which units gained or lost an award or grade, and which events caused it.
+
+Results are compared with a "baseline": the time of the first scores, of the notice of
+results, or of the agreement on scores. An "act" is the events of one command.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace

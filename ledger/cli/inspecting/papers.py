@@ -1,4 +1,8 @@
-"""Commands on reprimands: each document's status, and its effect if it also lowered an award."""
+"""Commands on reprimands: each document's status, and its effect if it also lowered an award.
+
+A reprimand ("paper") is an official criticism that costs a unit points; reprimands arrive
+in batches. A "double effect" arises if the council also lowers the unit's award for it.
+"""
 
 from collections.abc import Iterator
 from enum import StrEnum
@@ -120,7 +124,7 @@ def _details(paper: ReprimandTold, season: str) -> Iterator[str]:
 
 
 def _place(place: PlaceTold, season: str) -> str:
-    """Return the codes of a batch and a paper as acts take them."""
+    """Return the batch and document codes by which commands refer to a reprimand."""
     return tr(
         "đợt {batch}, mã {code}" if place.season == season
         else "đợt {batch} của năm {season}, mã {code}",

@@ -1,4 +1,8 @@
-"""The lines of `explain` on a unit's result: its award, and why it gets no higher one."""
+"""The part of `thidua explain` that shows a unit's award, and why it gets no higher one.
+
+`result.wanted` is that higher award, and a "rival" is a unit competing for it. A "ground" is
+a reason in the regulation that counts for or against a unit's eligibility.
+"""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -104,7 +108,7 @@ def _rival(words: AnswerWords, rival: Rival) -> str:
 
 
 def _shortfall(words: AnswerWords, obstacle: Obstacle, total: Decimal | None) -> str:
-    """Return how a unit lacks points or a place; nothing for another obstacle."""
+    """Describe how far a unit is from the threshold or the last award slot; "" if not relevant."""
     if obstacle.needed is None or total is None:
         return tr("cụm, khối không có suất cho đơn vị") if obstacle.fact == "quota" else ""
     if obstacle.holder is None:
@@ -113,6 +117,7 @@ def _shortfall(words: AnswerWords, obstacle: Obstacle, total: Decimal | None) ->
             gap=obstacle.needed - total,
             needed=obstacle.needed,
         )
+    # `needed` would beat the holder of the last slot, so the holder has 0.01 less.
     gap = obstacle.needed - CENT - total
     return tr(
         "kém suất cuối ({unit}) {gap} điểm" if gap else "ngang điểm với suất cuối ({unit})",
@@ -121,7 +126,7 @@ def _shortfall(words: AnswerWords, obstacle: Obstacle, total: Decimal | None) ->
 
 
 def _causes(words: AnswerWords, result: UnitResult) -> Iterator[str]:
-    """Yield the events without which the unit would get more."""
+    """Yield the events without which the unit could have got a higher award."""
     journal = words.ledger.journal
     for claim in dict.fromkeys(step.claim for step in result.steps if step.claim):
         yield tr(

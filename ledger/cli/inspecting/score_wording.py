@@ -1,4 +1,8 @@
-"""Lines that several answers about a unit share: its total, reprimands, verdicts and awards."""
+"""Output lines that several commands share: a unit's total, grade, verdicts and awards.
+
+A "verdict" says whether a unit is eligible for one award. Its "headline" is the summary code,
+such as EXCLUDED, and its "grounds" are the reasons. A "case" is all verdicts on one unit.
+"""
 
 from collections.abc import Iterable, Iterator
 from decimal import Decimal
@@ -43,7 +47,7 @@ from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE
 
 BARS = {"EXCLUDED", "DEFERRED", "DOWNGRADED"}
-"""The headlines that hold against a unit whatever its rank."""
+"""The headlines that bar or lower a unit's award regardless of its rank."""
 _NOT_BARRED = {"ELIGIBLE", "NOT_ELIGIBLE", "DOWNGRADED"}
 _FAULTS = {
     "AGAINST_RULES": phrase("không đủ điều kiện khen thưởng"),
@@ -57,7 +61,7 @@ _FAULTS = {
     "CLUSTER_BALLOT_UNMET": phrase("không đủ phiếu ở cụm, khối"),
     "OUTSIDE_PLACES": phrase("thứ hạng ở ngoài số được xét"),
 }
-"""The faults whose titles do not say enough."""
+"""Fuller descriptions for the rule violations whose usual titles are too short."""
 
 
 def total_line(words: AnswerWords, season: str, unit: str, total: str) -> str:
@@ -115,7 +119,7 @@ def scale_lines(words: AnswerWords, card: Explanation | ScorecardTold) -> Iterat
 
 
 def due_lines(card: Explanation | ScorecardTold) -> Iterator[str]:
-    """Yield what the formula of each locked criterion gives now."""
+    """Yield the recomputed points of each criterion that awaits the council's decision."""
     for line in card.lines:
         if line.due is not None:
             yield tr(
@@ -214,7 +218,7 @@ def ground_lines(
 
 
 def discretion_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
-    """Yield the awards that need no points, unless a bar or a missing fact closes them."""
+    """Yield the awards that have no points threshold, unless the unit is barred or undecided."""
     if words.rules.is_shipped and case.verdicts[-1].headline in _NOT_BARRED:
         for award in (award for award in words.rules.awards if award.at_discretion):
             yield tr("{award}: không có mốc điểm, nên vẫn có thể xét", award=words.rung(award.code))
@@ -240,7 +244,7 @@ def award_status(award: AwardTold) -> str:
 
 
 def fault_name(code: str) -> str:
-    """Return what the register holds against an award."""
+    """Return the description of a rule violation in an award, given its code."""
     return code_name(code, FAULT_TITLES | _FAULTS)
 
 

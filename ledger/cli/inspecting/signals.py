@@ -1,4 +1,8 @@
-"""The command that lists what an inspector should look at in a season."""
+"""`thidua signals`: list what an inspector should check in a season.
+
+A "signal" is a suspicious pattern in the ledger, not a proven violation. A "matter" groups
+all signals and other remarks about the same thing; its `lead` is the most important one.
+"""
 
 from collections.abc import Iterator, Sequence
 from typing import Annotated
@@ -41,7 +45,7 @@ def signals_command(
 def _layout(
     words: AnswerWords, answer: SignalsView, matters: list[SeasonMatter], *, whole: bool
 ) -> ShortAnswer:
-    """Return the inspectors' list; `whole`: with every signal, and its innocent explanation."""
+    """Return the list of matters; with `whole`, also every signal and its innocent explanation."""
     rows = [
         f"{rank}. " + "\n   ".join(_matter_lines(words, matter, show_all=whole))
         for rank, matter in enumerate(matters, start=1)
@@ -91,13 +95,14 @@ def _signal_lines(words: AnswerWords, signal: SignalView) -> Iterator[str]:
 
 
 def _where(units: Sequence[str], positions: Sequence[int]) -> str:
-    """Return the codes of units and the events, which other commands take."""
+    """Return a suffix with unit codes and event positions, to use in follow-up commands."""
     return f" [{', '.join(units)}]" * bool(units) + source_suffix(None, positions)
 
 
 def _assessment(
     words: AnswerWords, signal: SignalView, *, with_stake: bool = True
 ) -> Iterator[str]:
+    """Yield what a signal puts at stake, its strength, and a possible innocent explanation."""
     if with_stake and signal.at_stake:
         yield f"{words.sentence(signal.at_stake, signal.cluster).removesuffix('.')}."
     yield tr(

@@ -1,4 +1,9 @@
-"""Commands that show a unit's scorecard, its cluster's standings and what it may be awarded."""
+"""Commands that show a unit's scorecard, its cluster's standings and what it may be awarded.
+
+A "layer" is the points at one stage of scoring: self-score, review, agreed, or council. A
+"verdict" says whether a unit is eligible for one award, and a "case" is all verdicts on one
+unit. The `places` of an award are its slots in a cluster, which are filled by rank.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -207,7 +212,7 @@ def ranking_lines(
 
 
 def _bar(words: AnswerWords, case: Eligibility) -> str:
-    """Return that a unit is excluded, deferred or lowered, whatever its rank; else nothing."""
+    """Describe a unit's exclusion, deferral or lowered award; "" if none of these applies."""
     if case.lowered:
         return _lowering(words, case.lowered)
     headlines = {verdict.headline for verdict in case.verdicts} - {"NOT_ELIGIBLE"}
@@ -323,7 +328,10 @@ def _verdict_lines(words: AnswerWords, case: Eligibility, *, is_final: bool) -> 
 def _missed_threshold(
     words: AnswerWords, case: Eligibility, verdict: VerdictTold
 ) -> Decimal | None:
-    """Return the award's threshold if the unit is below it, and it is in the card's own points."""
+    """Return the award's points threshold if the unit is below it, else None.
+
+    Also None if the threshold is a percentage, or the scorecard has a different scale.
+    """
     rule = words.rules.award(verdict.requested)
     if not rule or rule.threshold_percent or case.out_of not in {None, words.rules.scale.total}:
         return None

@@ -50,7 +50,7 @@ def what_if_command(
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
-    """Return a scenario with the options' point in time; BadParameter if it names one itself."""
+    """Add the options' point in time to a scenario. Raises BadParameter if both set a field."""
     options = {name: value for name, value in cut.items() if value is not None}
     if twice := [name for name in options if getattr(scenario, name) is not None]:
         raise typer.BadParameter(tr("tệp giả định đã nêu {fields}", fields=twice))

@@ -1,6 +1,8 @@
 """Formatting that the inspecting commands share: points, codes, names and events.
 
-All text is returned in the chosen language, Vietnamese or English.
+All text is returned in the chosen language, Vietnamese or English. An "answer" is a query
+result, an event's "facts" are its payload, and `whole` is the `--all` option. A "shipped"
+regulation comes with the program, as opposed to one that an office issued.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -47,7 +49,7 @@ _OMITTED = frozenset({
     "ResultsAggregated.units", "Verdict.layer", "Verdict.positions", "Verdict.regulation",
     "Verdict.requested",
 })  # fmt: skip
-"""Fields that `AnswerWords.source` tells, and details that only `thidua event` prints."""
+"""Payload fields to skip: `AnswerWords.source` reports them, or only `thidua event` does."""
 _AWARDS = {"award", "chosen_level", "grade", "level", "merit", "nominated", "proposed"}
 """Fields with the code of an award or a grade."""
 _PARTLY_NAMED = {"authority": Authority, "entered_by": Role, "scored_by": Role}
@@ -185,7 +187,7 @@ class AnswerWords:
         return in_chosen_language(both(vietnamese, self.names.within(prefer_english(text))))
 
     def rung(self, code: str | None) -> str:
-        """Return the name of an award or a grade; an office's own stay as it typed them."""
+        """Return the name of an award or grade; an office's own names are not translated."""
         if code is None:
             return tr("không có")
         if not self.rules.is_shipped and self.rules.award(code):
@@ -194,7 +196,7 @@ class AnswerWords:
         return grade or tr(self.rules.award_name(code))
 
     def total(self, figure: Decimal | None, layer: str | None) -> str:
-        """Return a total with its layer, whose meaning depends on the regulation's steps."""
+        """Return a total with the regulation's name for its stage of scoring (`layer`)."""
         total = tr("{points} điểm", points=points(figure))
         if figure is None or layer is None:
             return total
@@ -206,7 +208,7 @@ class AnswerWords:
         return f"{total} ({special_names.get(layer) or code_name(layer, LAYERS)})"
 
     def regulation(self) -> str:
-        """Return which regulation applies, and whatever keeps it from being the law."""
+        """Return a line naming the regulation, with a caveat if it is unofficial or expired."""
         rules, regulations = self.rules, self.ledger.regulations
         successor = regulations.successor(rules, self._season.council, self.cut)
         expiry = out_of_date(rules, self._day, successor)
@@ -235,10 +237,10 @@ class AnswerWords:
     def event(
         self, event: EventTold, figures: str = "", notes: Sequence[str] = ()
     ) -> Iterator[str]:
-        """Yield what happened, who did it and why.
+        """Yield lines on an event: what happened, who did it and why.
 
-        `figures` stand in place of its facts, unless the `whole` is wanted, and `notes` in place
-        of the remark on its author.
+        `figures`, a summary of the points, replaces the payload unless `--all` was given. `notes`
+        replace the default warning about the author's conflict of interest.
         """
         rules = rules_of_clause(self.ledger, event)
         source = source_suffix(event.clause if rules else None, [event.position], rules)
@@ -252,7 +254,7 @@ class AnswerWords:
         yield from (f"    {line}" for line in self.source(event, notes))
 
     def _about(self, stream: str) -> str:
-        """Return whom or what a stream is about, except for what the whole answer is about."""
+        """Name a stream's subjects, omitting those that the whole result is already about."""
         kind, *codes = stream.split("/")
         subjects = [
             self.name(code) if key in {"unit", "cluster", "body", "council"} else code
@@ -303,6 +305,7 @@ class AnswerWords:
             yield tr("Chương trình ghi, bằng khóa ghi sổ số {number}.", number=origin.split("/")[1])
 
     def _later_history(self, event: EventTold) -> Iterator[str]:
+        """Yield whether an event was entered late, replayed, corrected, voided or objected to."""
         journal = self.ledger.journal
         if event.inserted_at:
             yield tr(
@@ -353,7 +356,7 @@ class AnswerWords:
                 yield tr("Có ý kiến không đồng ý ở sự kiện {event}.", event=objection.position)
 
     def _entry(self, recorded: AnyRecorded) -> list[str]:
-        """Return everything in an event that a correction can change."""
+        """Return an event's correctable details as strings, for comparing two versions."""
         event, facts = event_view(recorded), recorded.facts
         self_scored = facts.lines if isinstance(facts, SelfScoreSubmitted) else ()
         parts = (
@@ -369,9 +372,9 @@ class AnswerWords:
         ]
 
     def facts(self, facts: Value, awards: Mapping[str, str] | None = None) -> list[str]:
-        """Return what an event, or a part of one, records: each value after its label.
+        """Return the payload of an event, or a nested part of it, as "label: value" strings.
 
-        `awards` are the names that the event gives to awards and their grantors, for its parts.
+        `awards` maps codes to the event's own names for awards and grantors, for nested parts.
         """
         model = type(facts)
         values = dict(facts)
@@ -390,6 +393,7 @@ class AnswerWords:
             if isinstance(parts[0], Ballot | ReprimandDocument) or hasattr(parts[0], "after"):
                 lines += filter(None, texts)
             elif field == "after" and values.get("before") is not None:
+                # Merge with the preceding "before" line, giving "old → new".
                 lines[-1] = f"{lines[-1].partition(': ')[2]} → {texts[0]}"
             elif field in {"criteria", "lines", "streams"} and isinstance(value, tuple):
                 lines.append(tr("số mục: {count}", count=len(value)))
@@ -425,6 +429,7 @@ class AnswerWords:
             case bool():
                 return tr("có" if value else "không")
             case Ballot(votes_for=votes, members=members):
+                # Skip the first two fields, which `share` reports.
                 others = self.facts(value)[2:] if self.whole else ()
                 share = tr("{votes} trên {members} thành viên đồng ý", votes=votes, members=members)
                 return join_parts(share, *others)

@@ -1,4 +1,8 @@
-"""Commands about the working year: its duties, their secret address, findings and signals."""
+"""Commands on a season's duties: their calendar, its secret subscription URL, and findings.
+
+A "duty" is a task that the regulation requires, usually by a deadline. A "finding" is a
+breach of the regulation that the ledger detected; it is "cured" once it has been made good.
+"""
 
 import secrets
 from collections import Counter
@@ -55,7 +59,7 @@ from ledger.settings import Settings
 
 SECRET_BYTES = 32
 _FEW_FINDINGS = 5
-"""Up to so many findings are told one by one, even without `--all`."""
+"""The most findings that are listed individually without `--all`."""
 app = typer.Typer()
 
 
@@ -146,9 +150,9 @@ def findings_command(
 
 
 def findings_layout(words: AnswerWords, answer: Findings, *, whole: bool) -> ShortAnswer:
-    """Return the most harmful findings by topic, a count by kind, and what is not recorded.
+    """Return the most harmful findings by topic, counts by kind, and the unrecorded steps.
 
-    `whole`: with every topic and every finding.
+    With `whole`, every topic and every finding is listed.
     """
     rules = words.ledger.regulations.by_id(answer.regulation)
     findings = calendars.borne_out(answer.findings)
@@ -207,7 +211,7 @@ def _finding_row(words: AnswerWords, finding: DutyFinding, rules: Regulation) ->
 
 
 def _places(words: AnswerWords, codes: Iterable[str | None]) -> str:
-    """Return the names of one or two places; of more, the first and a count."""
+    """Return the names of up to two units or clusters; for more, the first and a count."""
     places = [words.name(code) for code in dict.fromkeys(codes) if code]
     if places[2:]:
         return tr("{first} và {count} nơi khác", first=places[0], count=len(places) - 1)

@@ -246,6 +246,7 @@ def serve_command() -> None:
     settings = Settings()
 
     def fill(addresses: Addresses, ledger: Ledger) -> None:
+        """Load or resume the demo data, unless this ledger is meant for real use."""
         forget_used(ledger, settings.data)
         if settings.database_url is not None and not settings.demo:
             return
@@ -278,7 +279,7 @@ def serve_command() -> None:
 
 
 def _greeting(ledger: Ledger) -> str:
-    """Return how to come in; a ledger that nobody can administer gets a one-time address."""
+    """Return the start-up message on how to sign in, with a one-time URL if no admin can."""
     seed_state = demo.seed_state(ledger)
     if seed_state == "EMPTY":
         return both(

@@ -1,4 +1,10 @@
-"""Commands that back up a whole ledger to one file, and restore it."""
+"""Commands that back up a whole ledger to one file, and restore it.
+
+The private signing keys (application, log, witness) are not in a backup and are saved
+separately. The "log" is the transparency log, and its "origin" identifies the ledger. If a
+restored ledger may lack events that the log has signed, it must begin a "successor log"
+before it records again. `owner` is the connection URL of the database's owner.
+"""
 
 import os
 import shutil
@@ -137,7 +143,7 @@ def backup_command(
 
 
 def _remaining_ties(settings: Settings) -> Iterator[str]:
-    """Yield what still ties a ledger to the place that it leaves."""
+    """Yield warnings on what a moved ledger still shares with this host: witness and reports."""
     if settings.witness is not None:
         yield phrase(
             "Sổ vẫn cần nhân chứng của nơi này. Nếu nơi này thôi làm chứng, nơi mới phải chạy "
@@ -153,10 +159,10 @@ def _remaining_ties(settings: Settings) -> Iterator[str]:
 def back_up(
     settings: Settings, file: Path, *, move: bool = False, replace: bool = False
 ) -> tuple[Summary, Written]:
-    """Write a ledger's backup, and note that for its administrator and its operator.
+    """Verify a ledger, write its backup, and note the outcome for administrator and operator.
 
-    The ledger is verified first. Unless it passes, no file is replaced, since that may be the last
-    true copy: the backup is written beside it, and then CannotRun is raised.
+    If verification does not pass, an existing file is never replaced, since it may be the last
+    good copy: the backup is written beside it, and then CannotRun is raised.
     """
     keys, requested_file = keyring(settings), file
     with owner_address(settings, must_exist=True) as owner:
@@ -209,7 +215,7 @@ def back_up(
 
 
 def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
-    """Return why a ledger is not known to be sound, if so, and whether tampering was found."""
+    """Verify the ledger; return a reason for doubt or None, and whether it was tampered with."""
     try:
         result, tampering = verify_unattended(settings, owner)
     except NotVerified as reason:
@@ -223,7 +229,7 @@ def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
 
 
 def _events_in(file: Path) -> int:
-    """Return the last position in a backup; 0 if the file is none."""
+    """Return the last event position in a backup; 0 if the file is not a usable backup."""
     if file.is_file():
         with suppress(BackupUnusable), file.open("rb") as stream:
             return read_summary(stream).position
@@ -262,9 +268,9 @@ def restore_from(
     saved_keys: Path | None = None,
     asks: bool = False,
 ) -> None:
-    """Restore a ledger to the place that the settings name, and say what is left to do.
+    """Restore a ledger to the place that the settings name, and print what is left to do.
 
-    `asks`: somebody is at a terminal, so after a loss the command asks and does what is left.
+    With `asks` (an interactive terminal), prompt for what is missing and do those steps too.
     """
     with open_backup(file) as stream, ExitStack() as stack:
         backup = check_backup(stream)
@@ -341,7 +347,11 @@ def _resume_after_restore(
 
 
 def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_keys: bool) -> None:
-    """Copy saved keys in, if they are the backup's. KeyUnusable names each missing one."""
+    """Install the saved keys from `source`, if they belong to the backup's ledger.
+
+    Raises KeyUnusable if another ledger's keys are in the way, or if keys are missing and
+    `without_keys` is not set.
+    """
     folder = source / "keys" if source and (source / "keys").is_dir() else source
     saved_keys = Keyring(folder, keys.given, keys.origin) if folder else keys
     if (lacking := _describe_missing_keys(saved_keys, backup)) and not without_keys:
@@ -477,10 +487,9 @@ def _reminder(summary: Summary, keys: Keyring) -> str:
 
 
 def _signing_keys(settings: Settings, owner: str, keys: Keyring) -> tuple[PublicKey, ...]:
-    """Return the public keys that a restored ledger will need, even without private keys here.
+    """Return the public keys that a restored ledger will need.
 
-    Those of lost keys are known from other files: the public keys that were stored when they signed
-    here.
+    If a private key is lost, its public key is read from the copy stored when it signed here.
     """
     vkeys = {key.which: key.vkey for key in _present_keys(keys)}
     if (app := signing_app(owner, keys)) is not None:
@@ -503,7 +512,7 @@ def _present_keys(keys: Keyring) -> tuple[PublicKey, ...]:
 
 
 def _expect_same_ledger(name: str, keys: Keyring, summary: Summary) -> None:
-    """Refuse another ledger's backup for one of many, whose keys and log must stay. CannotRun."""
+    """Raise CannotRun if a backup is from another ledger than the one whose keys are here."""
     origins = {origin_of(app) for app in keys.known_apps()}
     if origins and summary.origin and summary.origin not in origins:
         raise CannotRun(

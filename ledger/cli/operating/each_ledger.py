@@ -1,4 +1,7 @@
-"""Opening the register from the command line, and doing a job for each of its ledgers."""
+"""Run a command-line job on each ledger of a service that hosts many.
+
+The "register" is the list of those ledgers, each with its own directory and database.
+"""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -26,7 +29,7 @@ Names = Annotated[list[str] | None, typer.Argument(metavar="TÊN", help="Bỏ tr
 
 @contextmanager
 def existing_register() -> Iterator[Register]:
-    """Yield the register. CannotRun: it has no ledger, as under a mistyped or unmounted path."""
+    """Yield the register. Raises CannotRun if it is empty, as with a wrong or unmounted path."""
     service = Settings()
     directory = directory_of(service)
     if not in_time(directory, Register(service, "").names):
@@ -39,7 +42,7 @@ def existing_register() -> Iterator[Register]:
 
 @contextmanager
 def register_for(name: str, host: str | None) -> Iterator[Register]:
-    """Yield the register for a ledger that may be its first; bad names start no server."""
+    """Yield the register, which may still be empty, after validating a ledger's name and host."""
     if faults := name_faults(name, host):
         raise CannotRun("\n".join(faults))
     service = Settings()
@@ -51,7 +54,10 @@ def register_for(name: str, host: str | None) -> Iterator[Register]:
 
 @contextmanager
 def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
-    """Note as each ledger's outcome what keeps work from beginning; cron's output is not read."""
+    """Store an error that stops the whole job as each ledger's failed outcome, and re-raise.
+
+    The job usually runs under cron, where nobody reads its output.
+    """
     service = Settings()
     directory = directory_of(service)
     try:
@@ -68,7 +74,7 @@ def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
 
 
 def chosen_names(register: Register, names: list[str] | None) -> list[str]:
-    """Return the names given, or all. CannotRun: one is not in the register."""
+    """Return the given ledger names, or all. Raises CannotRun if one is not in the register."""
     all_names = register.names()
     if unknown_names := [name for name in names or [] if name not in all_names]:
         raise CannotRun(f"không có sổ {', '.join(unknown_names)}; xem «thidua ledgers list»")
@@ -81,7 +87,10 @@ def for_each(
     job: Callable[[Settings], tuple[bool, str]],
     work: Work | None = None,
 ) -> None:
-    """Do a job for each ledger, also after one has failed; note an error as `work`'s outcome."""
+    """Run `job` on each ledger, continuing after failures; exit with 1 if any failed.
+
+    `job` returns (success, message). If `work` is given, an exception is stored as its outcome.
+    """
     failures = []
     for number, name in enumerate(names, 1):
         settings = register.service

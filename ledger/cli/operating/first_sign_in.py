@@ -11,7 +11,7 @@ from ledger.settings import Settings
 
 
 def address_lines(ledger: Ledger, settings: Settings) -> list[str]:
-    """Return the lines with a new one-time address, for a service that starts; none if unneeded."""
+    """Issue a one-time sign-in URL at start-up and return lines showing it; [] if not needed."""
     path = None if _is_open_demo(ledger, settings) else renew_address(ledger, settings.data)
     if path is None:
         return []

@@ -1,4 +1,7 @@
-"""What the command line does for a ledger that is new here, has moved here, or is restored."""
+"""Restore a ledger into a service that hosts many, and connect it to shared reporting.
+
+The "register" is the list of the service's ledgers, and a "listing" one ledger's entry.
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
@@ -37,9 +40,9 @@ def restore_ledger(
     complete: bool = False,
     without_keys: bool = False,
 ) -> None:
-    """Restore a listed ledger's database, or with `keys` take in a ledger that is not listed.
+    """Restore a listed ledger's database or, given its `keys`, add a ledger from elsewhere.
 
-    LedgerBehind: it is restored, but is known to lack events and so records nothing.
+    Raises LedgerBehind if it was restored but is known to lack events, and so cannot record.
     """
 
     def restore(settings: Settings) -> None:
@@ -105,7 +108,7 @@ def expect_as_listed(
 
 
 def admit_new(register: Register, name: str) -> None:
-    """Admit a ledger to the shared reporting database, if there is one; it stays if that fails."""
+    """Give a ledger access to the shared reporting database, if any; on failure only warn."""
     reporting_ledgers = [
         each.name for each in register.listings() if each.own.get(VARIABLES["reports_url"])
     ]

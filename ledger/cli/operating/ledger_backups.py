@@ -104,7 +104,7 @@ def save_keys_command(
         ledgers = register.directory.resolve()
         if place.is_relative_to(ledgers) or ledgers.is_relative_to(place):
             raise CannotRun(f"nơi cất khóa phải tách khỏi thư mục các sổ, {ledgers}")
-        # Or a disk that is not mounted would pass.
+        # The folder must exist already, or a disk that is not mounted would go unnoticed.
         expect_writable(folder / "file", creates_folders=False)
         if [*folder.glob("*.backup"), *folder.glob("*/*.backup")]:
             raise CannotRun(f"{folder} có bản sao lưu; ai có cả khóa thì ký lại được cả sổ")
@@ -158,7 +158,10 @@ def restore_all_command(
 def _restore_if_lost(
     register: Register, name: str, file: Path, keys: Path | None, *, complete: bool
 ) -> None:
-    """Restore a ledger unless it is here or was removed. CannotRun: it is not sound afterwards."""
+    """Restore a ledger, unless its database still exists or it was removed from the register.
+
+    Raises CannotRun if its backup or keys are missing, or it has faults afterwards.
+    """
     is_listed = name in register.names()
     if not is_listed and (register.directory / name / REMOVED).exists():
         say("đã ra khỏi danh sách, nên không phục hồi")

@@ -104,7 +104,7 @@ def migrate_command(names: Names = None) -> None:
     def migrate(settings: Settings) -> tuple[bool, str]:
         with owner_address(settings, must_exist=True) as owner:
             ran = upgrade(owner, settings)
-            # Or the ledger's first visitor would wait for it.
+            # Rebuild now, so that the ledger's first visitor does not have to wait.
             ensure_read_models(owner, configured_read_check(settings))
         return True, f"đã chạy {', '.join(ran)}" if ran else "đã ở cấu trúc mới nhất"
 

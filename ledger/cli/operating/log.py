@@ -1,4 +1,9 @@
-"""Commands for the transparency log: begin it, show its status, run it, rebuild its tiles."""
+"""Commands for the transparency log: begin it, show its status, run it, rebuild its tiles.
+
+The log is a Merkle tree over the events, stored in files called tiles. Witnesses cosign its
+checkpoints. A "promise" is a note on disk that an event was confirmed to a user. A
+"successor" log replaces one that has signed events which a restored ledger lacks.
+"""
 
 import json
 import signal
@@ -188,6 +193,7 @@ def clock_command(
 
 
 def _say_clocks(settings: Settings, *, asks: bool) -> None:
+    """Print the ledger's time and any clock problem; with `asks`, also how to confirm the time."""
     with configured(settings) as ledger, ledger.glancing() as connection:
         clocks = ledger.clocks()
         say(f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}.")
@@ -233,6 +239,7 @@ def status_command() -> None:
 
 
 def _answering(settings: Settings) -> LogView:
+    """Read the promise file and open the log, so that the caller can time out a hung disk."""
     last_promised(promise_file(settings))
     return log_view(settings)
 
@@ -240,7 +247,7 @@ def _answering(settings: Settings) -> LogView:
 def _unreported_troubles(
     settings: Settings, view: LogView, reported_codes: set[str]
 ) -> Iterator[dict[str, str]]:
-    """Return problems that the log could not report itself, or because it is not running."""
+    """Yield the problems that the log's status file lacks, as when the log is not running."""
     address = settings.app_url or settings.database_url or running_at(settings.data)
     health = LedgerHealth(settings, address)
     faults = health.faults()

@@ -1,4 +1,8 @@
-"""What `thidua restore` asks on a terminal, and the command that it prints in place of that."""
+"""The interactive prompts of `thidua restore`, and the commands to print when it cannot ask.
+
+A restored ledger may lack events that its transparency log has signed. It can record again
+only after an administrator begins a "successor log".
+"""
 
 import shlex
 from contextlib import closing, suppress
@@ -34,7 +38,10 @@ _AGREES |= dict.fromkeys(("không", "khong", "k", "no", "n"), False)
 
 
 def ask_place(settings: Settings) -> Settings:
-    """Return the settings to restore with. If they name no place, `start` would look elsewhere."""
+    """Return the settings to restore with; if they name no location, ask which one to use.
+
+    `thidua start` looks in the office's data directory, which is not the default one.
+    """
     has_own_data = settings.database_url is not None or "data" in settings.model_fields_set
     if has_own_data or not _agrees(tr("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?")):
         return settings
@@ -42,7 +49,7 @@ def ask_place(settings: Settings) -> Settings:
 
 
 def ask_keys() -> Path | None:
-    """Return the folder of the saved keys, quoted or not; None: they are lost."""
+    """Prompt for the folder of saved keys, which may be shell-quoted; None if they are lost."""
     while True:
         answer = _ask(tr("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)"))
         if known_as(answer) in {"mất", "mat", "lost"}:
@@ -123,7 +130,7 @@ def next_command(settings: Settings, owner: str, command: str = "log succeed") -
 
 
 def _administrators(owner: str) -> dict[Actor, str]:
-    """Return today's administrators with their logins; with the code where `--as` needs that."""
+    """Map today's administrators to a name that `--as` accepts: their login, else their code."""
     with closing(open_ledger(owner, None, pool=1)) as ledger:
         logins = {
             person: account.name

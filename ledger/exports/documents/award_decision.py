@@ -1,4 +1,8 @@
-"""The decision on awards (quyết định khen thưởng), with its list of collectives."""
+"""The printed decision on awards (quyết định khen thưởng), with its list of collectives.
+
+It is issued by the office that runs the competition, on its council's proposal. A
+"collective" is a competing unit, and a "level" is the code of an award.
+"""
 
 from collections.abc import Sequence
 
@@ -25,7 +29,7 @@ _WITHHELD = {"REFUSED": "Không tặng", "DEFERRED": "Chưa xét tặng"}
 
 
 def award_decision(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
-    """Return the office's last decision on awards. Refused: it has decided none."""
+    """Return the office's latest decision on awards. Raises Refused if there is none."""
     decisions = year.proceedings.last_decisions()
     if not decisions:
         raise Refused(
@@ -72,9 +76,9 @@ def by_award(year: CouncilYear, events: Sequence[Awarded]) -> dict[str, list[str
 
 
 def council_proposals(year: CouncilYear, events: Sequence[Awarded]) -> str:
-    """Return the documents by which the council last proposed the awards of some events.
+    """Return citations of the documents in which the council last proposed these awards.
 
-    A proposal that was returned to the council before the event is no ground for it.
+    A proposal is omitted if it was sent back to the council before the award's event.
     """
     proposals = year.proceedings.of(AwardProposed, lambda e: e.proposed_by == "COUNCIL")
     last_proposals = {(event.stream, event.facts.level): event for event in proposals}

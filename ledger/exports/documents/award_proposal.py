@@ -1,4 +1,10 @@
-"""The proposal of awards (tờ trình), with the list of units as its annex."""
+"""The council's printed proposal of awards (tờ trình), with the list of units as its annex.
+
+A "level" is the code of an award. An award that is `by_place` goes by a unit's rank in its
+cluster; one that is `beside` is a title that a unit can hold on top of its highest award.
+The grantor "DISTRICT" is the office that runs the competition. A "shipped" regulation comes
+with the program, as opposed to one that an office issued.
+"""
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -30,10 +36,10 @@ _Ballots = Mapping[tuple[str, str], AwardBallotRecorded]
 
 @dataclass(frozen=True)
 class ProposingCouncil:
-    """The council that proposes, the body that it proposes to, and the season's regulation.
+    """The council that proposes, the organisation that it addresses, and the regulation.
 
-    `placing` gives the ranks of a cluster, `proceedings` its sessions and ballots. `only` has
-    unit and award of each line of the act that the proposal is drafted for, if it is.
+    `placing` returns a cluster's ranks, and `proceedings` holds the sessions and ballots. When
+    drafting for a command that is not recorded yet, `only` holds its (unit, award) pairs.
     """
 
     name: str
@@ -46,10 +52,11 @@ class ProposingCouncil:
 
 
 def proposed_awards(register: AwardRegister) -> list[AwardTold]:
-    """Return what the council proposes: of each unit the highest award, and its titles beside it.
+    """Return the awards to list: each unit's highest one, plus its additional titles.
 
-    Before it has recorded a proposal, that is what passed its ballot and met the standards. Of an
-    award without a ballot it is the nominations that the rules allow, until any proposal is made.
+    An award counts if the council has proposed it, or if it passed its ballot and has neither
+    ended nor failed the standards. Until the council makes any proposal, an award that needs no
+    ballot counts as passed if it is nominated and the rules allow it.
     """
     has_proposals = any("COUNCIL" in award.proposed_by for award in register.awards)
     best: dict[tuple[str, str], AwardTold] = {}
@@ -66,7 +73,7 @@ def proposed_awards(register: AwardRegister) -> list[AwardTold]:
 def award_proposal(
     register: AwardRegister, council: ProposingCouncil, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the proposal with its list (B.II.3). Refused: there is nothing to propose."""
+    """Return the proposal with its list (B.II.3). Raises Refused if there is nothing to propose."""
     rules = council.rules
     awards = {award.code: award.name for award in rules.awards}
     all_awards = [award for award in proposed_awards(register) if award.level in awards]
@@ -148,7 +155,7 @@ def _ballot_notes(council: ProposingCouncil, awards: Sequence[AwardTold]) -> Ite
 
 
 def _ballot_grounds(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded]) -> list[str]:
-    """Return a ground for each ballot: its session, who took part, and the record of its count."""
+    """Return a preamble line per ballot, citing its session, attendance and vote count record."""
     sessions = council.proceedings.sessions() if council.proceedings else {}
     grounds, records = [], distinct_papers(ballot.document for ballot in ballots)
     for ballot in ballots:
@@ -172,7 +179,10 @@ def _listed_before(council: ProposingCouncil, awards: Sequence[AwardTold]) -> se
 def _passed_over(
     council: ProposingCouncil, awards: Sequence[AwardTold], besides: set[str]
 ) -> Iterator[Paragraph]:
-    """Yield a note on each unit that is not proposed, yet outranks one proposed for its rank."""
+    """Yield a note on why each unlisted unit is passed over for a lower-ranked one.
+
+    Only awards that go by rank are considered. The units in `besides` count as listed.
+    """
     rules, names = council.rules, council.names
     by_place = [award for award in awards if rules.awards[rules.rank[award.level]].by_place]
     listed_units = {award.unit for award in awards} | besides
@@ -203,7 +213,7 @@ def _passed_over(
 def _requests(
     council: ProposingCouncil, by_level: Mapping[str, Sequence[AwardTold]]
 ) -> Iterator[Heading | Paragraph]:
-    """Yield what is asked of each grantor, the office first, with the clause of each award."""
+    """Yield the awards requested from each grantor, the office first, each with its clause."""
     rules = council.rules
     yield Heading("3. Nội dung đề nghị")
     awards = [award for award in rules.awards if award.code in by_level]

@@ -1,4 +1,9 @@
-"""Helpers for the year-end documents: names of organisations, and the form of a decision."""
+"""Helpers for the year-end documents: names of organisations, and the layout of a decision.
+
+A "paper" is a generated document. Its "grounds" are the opening lines that cite its legal
+bases. A people's committee (UBND) is a local government; the "standing body" is the
+secretariat of the council that judges the competition.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -16,7 +21,7 @@ COMMITTEE = "Ủy ban nhân dân"
 
 @dataclass(frozen=True)
 class CouncilYear:
-    """A season as the council's papers need it; `clusters` has each unit's cluster."""
+    """The data of a season that the council's documents need; `clusters` maps unit to cluster."""
 
     council: str
     standing_body: str
@@ -34,7 +39,7 @@ class CouncilYear:
         return short_name(self.name(self.clusters.get(unit, "")))
 
     def award(self, level: str) -> str:
-        """Return an award's name as it follows «tặng»."""
+        """Return an award's name in the form that follows the verb «tặng» (to grant)."""
         rule = self.rules.award(level)
         if rule is None:
             return self.rules.award_name(level)
@@ -68,7 +73,7 @@ def with_committee_head(paper: PrintedPaper) -> PrintedPaper:
 
 
 def collectives(count: int) -> str:
-    """Return a number of collectives, below ten with a nought."""
+    """Return a count of units as text, padded to two digits, such as «03 tập thể»."""
     return f"{count:02d} tập thể"
 
 
@@ -94,7 +99,7 @@ def ground_paragraphs(grounds: Iterable[str]) -> list[Paragraph]:
 
 
 def annex(title: str, kind: str, letter: Letterhead, over: str = "DANH SÁCH") -> Annex:
-    """Return the title of the list that goes with a paper of a kind."""
+    """Return the heading of an annex, which cites the document (of type `kind`) it belongs to."""
     day = day_in_words(letter.typed)
     return Annex(
         (over, title),
@@ -114,11 +119,12 @@ def decision(  # noqa: PLR0913 — each is a part of the form
     annexed: Sequence[Part] = (),
     copies: Sequence[str] = (),
 ) -> PrintedPaper:
-    """Return a decision by Nghị định 30/2020/NĐ-CP, Phụ lục III, mẫu 1.2.
+    """Return a decision in the official layout (Nghị định 30/2020/NĐ-CP, Phụ lục III, mẫu 1.2).
 
-    Each article begins with a paragraph. The last one is added: it says who is `bound`. The council
-    decides as a body; any other office by its head, who then signs without «TM.». `copies` are the
-    bodies that the council only asks.
+    Each article must begin with a paragraph. A final article is appended, naming who is `bound`
+    to carry out the decision. The council decides collectively; any other office decides through
+    its head, who signs without «TM.» (on behalf of). `copies` are further recipients of a
+    council's decision, which it asks to act but does not bind.
     """
     article_parts: list[Part] = []
     for number, (begin, *rest) in enumerate(articles, start=1):
@@ -153,7 +159,7 @@ def decision(  # noqa: PLR0913 — each is a part of the form
 
 
 def head_title(name: str, rules: Regulation) -> str:
-    """Return the title of a body's head: as the regulation names it, or as such bodies have it."""
+    """Return the title of an organisation's head: the regulation's, else the customary one."""
     if is_committee(name):
         return "Chủ tịch"
     usual = "Giám đốc" if name.startswith("Sở ") else "Thủ trưởng"

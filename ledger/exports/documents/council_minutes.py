@@ -34,7 +34,7 @@ from ledger.questions.plain_words import plainly, sentence
 
 Ballots = Sequence[Recorded[AwardBallotRecorded]]
 Item = tuple[str, list[Part]]
-"""A matter of a session: its title, and what the minutes say of it."""
+"""An agenda item of a session: its title, and its text in the minutes."""
 
 _HOUR = f"{BLANK} giờ {BLANK}"
 _ATTENDANCE = {"PRESENT": "Có mặt", "IN_WRITING": "Vắng, gửi ý kiến bằng văn bản", "ABSENT": "Vắng"}
@@ -47,7 +47,11 @@ def council_minutes(
     letter: Letterhead,
     outcomes: Mapping[int, str] | None = None,
 ) -> PrintedPaper:
-    """Return the minutes of a session. `matter` says what a disagreement is about, by its code."""
+    """Return the minutes of a council session.
+
+    `matter` describes a disagreement, given its code. `outcomes` maps the position of each
+    decision that is still in force to the text of its outcome.
+    """
     stream, proceedings = Meeting.stream_id(roll.season, roll.meeting), year.proceedings
     items = [*_disagreements(roll, stream, year, matter, outcomes or {}), *_awards(stream, year)]
     if grades := proceedings.of(GradeDecided, lambda e: e.meeting == stream):
@@ -86,7 +90,7 @@ def council_minutes(
 def ballot_record(
     ballots: Ballots, roll: RollCall | None, year: CouncilYear, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the count of one ballot on an award. Refused: there is none."""
+    """Return the vote count of one ballot on an award. Raises Refused if `ballots` is empty."""
     if not ballots:
         raise Refused(
             f"{year.council} chưa bỏ phiếu về mức khen thưởng này; hãy lập dự thảo từ phiếu "
@@ -170,9 +174,10 @@ def _disagreements(
     matter: Callable[[str], str],
     outcomes: Mapping[int, str],
 ) -> Iterator[Item]:
-    """Yield each disagreement with its ballots; one without any, if it was decided there.
+    """Yield an agenda item for each disagreement that was voted on or decided at the session.
 
-    `outcomes` has the words for the decisions that still stand, by their positions.
+    It reports the ballots, or the decision if there was no ballot. `outcomes` maps the position
+    of each decision that is still in force to the text of its outcome.
     """
     proceedings = year.proceedings
     ballots = proceedings.of(CouncilBallotRecorded, lambda e: e.meeting == stream)
@@ -249,7 +254,11 @@ def _tally(count: Ballot) -> str:
 
 
 def _awards(stream: str, year: CouncilYear) -> Iterator[Item]:
-    """Yield each ballot on an award; a second vote on a unit is another ballot."""
+    """Yield an agenda item for each round of voting on an award.
+
+    The ledger has one event per unit. Events for the same award and the same voters form one
+    round, until a unit comes up a second time.
+    """
     rounds: list[list[Recorded[AwardBallotRecorded]]] = []
     for event in year.proceedings.ballots():
         if event.facts.meeting != stream:

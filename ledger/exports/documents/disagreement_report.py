@@ -1,4 +1,8 @@
-"""The report (báo cáo) that asks the council to decide what a cluster could not agree on."""
+"""The report (báo cáo) that asks the council to decide what a cluster could not agree on.
+
+It is built from the `HearingSheet`, the query result for one disagreement, whose `matter`
+is what is disputed. Other documents on disagreements reuse the helpers here.
+"""
 
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
@@ -55,10 +59,11 @@ def disagreement_report(
 
 
 def matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False) -> str:
-    """Return what the disagreement is about, in a sentence or two.
+    """Describe what the disagreement is about, in a sentence or two.
 
-    `introduced`: the paper has just named who raised it. A claim on that unit's own points is then
-    given by its figures alone; any other matter with its fact and the unit's own words.
+    Set `introduced` if the document has just named the unit that raised it. A claim on that
+    unit's own points is then reduced to the points. Other kinds of dispute also quote the
+    disputed fact and the unit's request.
     """
     row, line = sheet.matter, sheet.line
     text = sentence(names.within(sheet.matter.led(row.says)))
@@ -88,7 +93,7 @@ def matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False
 
 
 def _ranking(sheet: HearingSheet, names: ClusterNames) -> str:
-    """Return whose rank is disputed; of a tie, its units and the total that they share."""
+    """Return a sentence on whose rank is disputed; for a tie, the units and their common total."""
     units = sorted(sheet.tied) or [sheet.matter.unit or sheet.matter.raised_by]
     unit_names = ", ".join(names.names.get(unit, unit) for unit in units)
     if not sheet.tied:
@@ -146,7 +151,7 @@ def sides(sheet: HearingSheet, names: ClusterNames, size: float = 12) -> Printed
 
 
 def side_named(side: SideView, names: ClusterNames) -> str:
-    """Return what a side is called: the unit by its name, others by what they do here."""
+    """Return the label of a party: a member unit's name, or else the party's role."""
     return names.names.get(side.body, side.body) if side.role == "MEMBER" else side.role_name
 
 

@@ -1,4 +1,8 @@
-"""The council's decision (quyết định) on a disagreement, and the head's notice of it."""
+"""The council's decision (quyết định) on a disagreement, and the cluster head's notice of it.
+
+Both are built from the `HearingSheet`, the query result for one disagreement. Its `matter`
+is what is disputed, and its `ruling` describes the decision's consequences.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -34,10 +38,10 @@ _RULINGS = {
 def dispute_decision(
     sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the decision as it was recorded, or before that as the council voted.
+    """Return the recorded decision or, until there is one, a draft from the council's vote.
 
-    It binds the standing body, the cluster and its units; any other body is only asked.
-    Refused: the council has neither decided nor carried a motion.
+    It binds the council's secretariat, the cluster and the units concerned; other organisations
+    only get requests. Raises Refused if the council has neither decided nor passed a motion.
     """
     row, ruling = sheet.matter, sheet.ruling or RulingView()
     unit = year.name(row.raised_by)
@@ -81,7 +85,7 @@ def dispute_decision(
 def dispute_notice(
     sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the notice, with the decision's articles. Refused: nothing is decided yet."""
+    """Return the notice, which quotes the decision's articles. Raises Refused if none is made."""
     if not (verdict := _current_decision(sheet, year)) or not sheet.decision:
         raise Refused(f"{year.council} chưa quyết định về ý kiến này, nên chưa có gì để thông báo")
     notices = [
@@ -124,7 +128,7 @@ def _decisions(sheet: HearingSheet, year: CouncilYear) -> list[CouncilDecisionIs
 def _articles(
     sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> list[list[Paragraph]]:
-    """Return what is decided, what changes by it, who is asked to act, and what it replaces."""
+    """Return the articles: the ruling, its effects, requests to others, the decision replaced."""
     row, vote, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
     unit = year.name(row.raised_by)
     verdict = _current_decision(sheet, year)
@@ -176,6 +180,7 @@ def _articles(
         articles.append([Paragraph("Tổ chức thực hiện:"), *list_items(requests, numbered=True)])
     elif requests:
         articles.append([Paragraph(requests[0])])
+    # Earlier decisions on this disagreement, without the current one.
     past = _decisions(sheet, year)[: -1 if verdict else None]
     if past and any(subject(r) == sheet.dispute for r in year.proceedings.of(DisagreementReopened)):
         articles.append([Paragraph(f"Quyết định này thay thế {past[-1].document.printed}.")])
@@ -196,7 +201,10 @@ def _requests(ruling: RulingView, year: CouncilYear) -> list[FollowUp]:
 def _ruling(
     year: CouncilYear, sheet: HearingSheet, outcome: str | None, effects: Sequence[Effect]
 ) -> str:
-    """Return what is decided; an order, or points that nobody asked for, speak for themselves."""
+    """Return the sentences of the ruling: its outcome, and the points that it sets.
+
+    The outcome "decided otherwise" is omitted if new points or a tie-break make it evident.
+    """
     unit = year.name(sheet.matter.raised_by)
     lines = [
         f"{plainly(f'Điểm tiêu chí {effect.criterion}')} của {year.name(effect.unit)} "
@@ -214,7 +222,7 @@ def _ruling(
 def _vote_grounds(
     sheet: HearingSheet, verdict: CouncilDecisionIssued | None, year: CouncilYear
 ) -> list[str]:
-    """Return the ground that cites session and vote, with what was voted on."""
+    """Return the preamble line that cites the session, vote and motion; empty if none is known."""
     vote = sheet.ballot
     count = vote.ballot if vote else verdict.ballot if verdict else None
     meeting = (vote.meeting if vote else None) or (verdict.meeting if verdict else None) or ""

@@ -1,4 +1,11 @@
-"""Build any document of a season from the ledger's query results for one point in time."""
+"""Build any document of a season from the ledger's query results for one point in time.
+
+`Drawing` (as in "drawing up") runs the queries and picks the builder for each kind of
+"paper", that is, generated document. An "office" is the organisation that issues a paper.
+Papers "of proceedings" report a vote or decision of the council, or of the "district": the
+organisation that the council works for. A "sheet" is the query result for one disagreement,
+and a "card" is a unit's scorecard.
+"""
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -74,10 +81,10 @@ NOTHING_TYPED = Particulars()
 
 _OF_UNIT = {PaperKind.SELF_SCORE: self_score, PaperKind.SCORE_SHEET: score_sheet}
 _OF_CLUSTER = {PaperKind.SUMMARY: summary, PaperKind.REVIEW_NOTICE: review_notice}
-"""What draws up the papers that need nothing but the scores; `Drawing` calls the others."""
+"""Builders of the documents that need only scores; `Drawing` calls the other builders by name."""
 
 Settings = Callable[[str], OfficeSettings]
-"""Returns what an office typed for its papers, by the code of the unit, cluster or council."""
+"""Looks up the letterhead settings of a unit, cluster or council by its code."""
 
 
 class WantedPaper(NamedTuple):
@@ -101,11 +108,11 @@ class Drawing:
         seer: Seer = NOBODY,
         coming: Sequence[AnyRecorded] = (),
     ) -> None:
-        """Take the point in time, by default now. Unknown: there was no such season by then.
+        """Fix the point in time, by default now. Raises Unknown if the season did not exist yet.
 
-        The council's members are named as far as `seer` may see their names (ADR 14). `coming` are
-        the events of a rehearsed act, for the paper that it cites: that is drawn as if they were
-        recorded.
+        Council members are named only as far as `seer` may see their names (ADR 14). `coming` are
+        the events of a command's dry run. They are treated as recorded, so that the document which
+        the command will cite can be drafted first.
         """
         self._seer = seer
         self._coming = coming
@@ -122,9 +129,9 @@ class Drawing:
         self._sheets: dict[str, HearingSheet] = {}
 
     def paper(self, wanted: WantedPaper, typed: Particulars = NOTHING_TYPED) -> PrintedPaper:
-        """Return a paper. Unknown: the ledger did not have what it is about.
+        """Return a finished document. Raises Unknown if its subject is not in the ledger.
 
-        It cites the laws of its own day; while that is open, those of the point in time.
+        Laws are cited as of the document's date or, if it has none, as of the point in time.
         """
         self._ledger.expect_verified()
         self._ledger.kept.expect_complete(recount_for=self.as_of)
@@ -132,9 +139,10 @@ class Drawing:
         return with_laws_dated(self.content(wanted, typed), day)
 
     def content(self, paper_request: WantedPaper, particulars: Particulars) -> PrintedPaper:
-        """Return what a paper says, with corrections and objections last, or above its ballot.
+        """Return a document with notes on any corrections of, and objections to, its events.
 
-        Its laws have no dates yet, so that a paper can be compared with one of another day.
+        The notes go above the blank ballot, if there is one, or else at the end. Laws are not
+        dated yet, so that documents of different days can be compared.
         """
         paper = self._paper(paper_request, particulars)
         objections = objections_at(self._ledger, self._read.cut)
@@ -241,7 +249,7 @@ class Drawing:
             case PaperKind.BALLOT_RECORD:
                 ballots = year.proceedings.last_ballot(code)
                 session = ballots[-1].facts.meeting if ballots else None
-                # Or was entered in error.
+                # The session is missing if it was voided as entered in error.
                 is_valid = session and session in year.proceedings.sessions()
                 roll = self._roll(session.rpartition("/")[2]) if session and is_valid else None
                 return ballot_record(ballots, roll, year, letter)
@@ -259,7 +267,7 @@ class Drawing:
                 return upward_proposal(year, letter)
 
     def of_proceedings(self) -> list[WantedPaper]:
-        """Return the papers of proceedings for which there is a vote or a decision."""
+        """List the documents of proceedings whose vote or decision has been recorded."""
         year, council = self._council_year, self._season.council
         proceedings = year.proceedings
         carried_votes = proceedings.of(
@@ -305,17 +313,20 @@ class Drawing:
                 return wanted.about
 
     def _is_issued_by_council(self, paper_request: WantedPaper) -> bool:
-        """Return whether the council issues a paper of proceedings. Unknown: no such subject."""
+        """Return whether the council, rather than the district, issues a paper of proceedings.
+
+        Raises Unknown if the paper's subject does not exist.
+        """
         if paper_request.kind is PaperKind.GRADE_DECISION:
             self._cluster_names(paper_request.about)
             return by_council(
                 last_grades(self._council_year, paper_request.about), self._season.council
             )
-        self.subject_name(paper_request)
+        self.subject_name(paper_request)  # called only to raise Unknown
         return paper_request.kind.trait.about != "council"
 
     def subject_name(self, paper_request: WantedPaper) -> str:
-        """Return the name of what a paper is about; of a disagreement the unit, and its code."""
+        """Return the name of a document's subject; for a disagreement, its unit and code."""
         if paper_request.kind.trait.about == "meeting":
             return f"phiên họp ngày {viet_day(self._roll(paper_request.about).held_on)}"
         if paper_request.kind.trait.about == "level":
@@ -332,7 +343,7 @@ class Drawing:
         return f"{self._names.get(unit, unit)}, {paper_request.about}"
 
     def scores(self, cluster: str) -> ClusterScores:
-        """Return the scores of a cluster. Unknown: there was no such cluster."""
+        """Return the scores of a cluster. Raises Unknown if there was no such cluster."""
         if cluster not in self._scores:
             cluster_scores = scores_in(*self._asked, cluster)
             self._scores[cluster] = cluster_scores
@@ -360,7 +371,7 @@ class Drawing:
 
     @cached_property
     def proof(self) -> str:
-        """Return the line by which anybody can find out what a paper was made from."""
+        """Return the footer line that identifies the ledger state a document was made from."""
         line = made_from(self._ledger, self.as_of.position, self.at, self.valid_on, self._rules)
         return f"Soạn trước khi ghi việc này vào sổ. {line}" if self._coming else line
 
@@ -370,9 +381,9 @@ class Drawing:
         return {"as_of": self.position, "valid_on": self.valid_on}
 
     def letter(self, wanted: WantedPaper, typed: Particulars) -> Letterhead:
-        """Return the head and the end of a paper, with names from the ledger where none are typed.
+        """Return a document's letterhead, with defaults from the ledger for blank settings.
 
-        Unknown: the ledger did not have what the paper is about.
+        Raises Unknown if the document's subject is not in the ledger.
         """
         office = self.office(wanted)
         settings = self._settings(office)
@@ -392,7 +403,7 @@ class Drawing:
         )
 
     def _default_settings(self, paper_request: WantedPaper, office: str) -> OfficeSettings:
-        """Return what follows from the ledger, for an office that typed nothing."""
+        """Return the letterhead settings that can be derived from the ledger."""
         name, file_copy = self._names.get(office, office), ("Lưu: VT",)
         if not name:
             raise Unknown("vào ngày được hỏi, sổ chưa có cơ quan ban hành văn bản này")
@@ -458,7 +469,7 @@ class Drawing:
 
     @cached_property
     def _districts(self) -> list[str]:
-        """Return the bodies that the council may work for; first the last that decided here."""
+        """Return the organisations that the council may work for, the latest to decide first."""
         codes = districts(self._ledger, self._season.council, self._day, Cut(self.position))
         last = self._proceedings.last_acts() if codes[1:] else {}
         named_codes = (code for code in codes if code in self._names)
@@ -484,6 +495,7 @@ class Drawing:
         )
 
     def _roll(self, meeting: str) -> RollCall:
+        """Return a council session's attendance, with names as of its first vote."""
         events = self._proceedings.at_session(Meeting.stream_id(self._code, meeting))
         vote = next((r.stands_at for r in events if r.facts.settles), None)
         return roll_call(
@@ -491,7 +503,7 @@ class Drawing:
         )
 
     def _outcomes(self) -> dict[int, str]:
-        """Return the words for the outcome of each standing decision, by its position."""
+        """Map the position of each decision still in force to the text of its outcome."""
         histories = self._read.below(Dispute.stream_prefix(self._code))
         states = (Dispute.folded(stream, history) for stream, history in histories.items())
         return {
@@ -512,7 +524,7 @@ class Drawing:
         return self._places[cluster]
 
     def _card(self, unit: str) -> Explanation:
-        """Return a unit's card. Refused: the unit has not sent its figures."""
+        """Return a unit's scorecard. Raises Refused if the unit has no scores yet."""
         card = next((s.cards[unit] for s in self._scores.values() if unit in s.cards), None)
         card = card or build_explanation(
             self._ledger, card_in(*self._asked, unit), self._code, unit, valid_on=self.valid_on
@@ -532,6 +544,7 @@ class Drawing:
         return self._sheets[dispute]
 
     def _meeting(self, cluster: str) -> MinutedMeeting:
+        """Return the cluster's latest preparatory meeting, if any, and its disagreements."""
         season_at(self._ledger, self._code, self._read.cut)
         meetings = meetings_in(self._read, self._code, cluster, {}, self._rules)
         held_meetings = [m for m in meetings if m.kind == MeetingKind.PREPARATORY and m.held_on]

@@ -51,7 +51,7 @@ def meeting_folder(drawing: Drawing, cluster: str) -> bytes:
 
 
 def plain_name(text: str) -> str:
-    """Return a text as the name of a file: every system writes such letters alike.
+    """Return a text as a portable file name: lowercase ASCII with hyphens.
 
     >>> plain_name("Phiếu chấm điểm UBND phường Mẫu A")
     'phieu-cham-diem-ubnd-phuong-mau-a'

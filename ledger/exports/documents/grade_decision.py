@@ -33,7 +33,7 @@ def last_grades(year: CouncilYear, cluster: str) -> Grades:
 
 
 def by_council(grades: Grades, council: str) -> bool:
-    """Return whether the council decided some grades, and not the body that it works for."""
+    """Return whether the council itself decided the grades, not the office that it works for."""
     if not grades:
         return False
     last = grades[-1]
@@ -43,7 +43,7 @@ def by_council(grades: Grades, council: str) -> bool:
 def grade_decision(
     year: CouncilYear, cluster: str, letter: Letterhead, *, of_council: bool
 ) -> PrintedPaper:
-    """Return the last decision on a cluster's grades. Refused: there is none."""
+    """Return the latest decision on a cluster's grades. Raises Refused if there is none."""
     grades = last_grades(year, cluster)
     name = short_name(year.name(cluster))
     if not grades:

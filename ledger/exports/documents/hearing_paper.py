@@ -1,4 +1,9 @@
-"""The page for each member of the council (phiếu hồ sơ giải quyết), with a ballot."""
+"""The briefing page (phiếu hồ sơ giải quyết) from which a council member votes on a dispute.
+
+It shows what is disputed (the "matter"), each side's position, what each possible decision
+would change, and a blank ballot. `sheet` is the query result for the disagreement, and
+`file` is the record that was sealed when it was reported to the council.
+"""
 
 from collections.abc import Sequence
 
@@ -36,7 +41,7 @@ def hearing_paper(
 ) -> PrintedPaper:
     """Return the page on which a member of the council decides a disagreement (A.I.3).
 
-    Once the disagreement has ended, it says how, and has no ballot.
+    Once the disagreement is resolved, the page has no ballot and shows any decision.
     """
     options = [option for option in sheet.consequences.options if option.refused is None]
     parts: list[Part] = [
@@ -129,7 +134,7 @@ def _options_table(options: Sequence[FigureOption], names: ClusterNames) -> Prin
 
 
 def _fact(sheet: HearingSheet, names: ClusterNames) -> list[str]:
-    """Return the disputed fact or standings, the unit's award, and what keeps it from a higher."""
+    """Return background lines: the disputed fact or ranks, awards in progress, and obstacles."""
     hindering = () if sheet.consequences.options else sheet.consequences.hindrances
     lines = [sheet.fact.says] if sheet.fact else []
     if ranks := [f"thứ {p.rank}: {p.unit}, {viet(p.points)} điểm" for p in sheet.standings]:
@@ -145,7 +150,7 @@ def _fact(sheet: HearingSheet, names: ClusterNames) -> list[str]:
 
 
 def _stake(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
-    """Return who gets which award at each figure, and the other claims that this depends on."""
+    """Return who would get which award at each possible score, and other pending claims."""
     stake, question = sheet.stake, question_of(sheet)
     lines = [answer_of(sheet)]
     for scenario in stake.distinct if question else ():
@@ -162,7 +167,7 @@ def _stake(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
 
 
 def _if_upheld(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
-    """Return what upholding an open matter would record, and ask of others."""
+    """Return a section on what would follow if the open disagreement were upheld."""
     ruling = sheet.ruling if sheet.matter.is_unresolved else None
     lines = tuple(
         sentence(names.within(sheet.matter.led(says))) for says in (ruling.orders if ruling else ())
@@ -171,7 +176,7 @@ def _if_upheld(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
 
 
 def _earlier_hearings(sheet: HearingSheet, names: ClusterNames) -> list[Part]:
-    """Return how it was reported, ended and reopened or sent back, before any present decision."""
+    """Return the disagreement's earlier history: reports, endings, reopenings and returns."""
     lines = tuple(
         f"Ngày {viet_day(event.on)}: "
         f"{short_sentence(event.says, sheet, names)}{names.attribution_of(event)}"

@@ -1,4 +1,4 @@
-"""The kinds of papers: what each is called, what it is about, and who issues it."""
+"""The kinds of generated document ("paper"): the name, subject and features of each."""
 
 from enum import StrEnum
 from typing import Literal, NamedTuple
@@ -50,17 +50,18 @@ class PaperKind(StrEnum):
 
     @property
     def trait(self) -> Trait:
-        """Return what is particular to the kind."""
+        """Return the properties of this kind of document."""
         return _TRAITS[self]
 
 
 class Trait(NamedTuple):
-    """What is particular to a kind of paper.
+    """The properties of one kind of document.
 
-    `symbol` are the letters for the kind in a paper's number; empty: it has no number. `word`: it
-    also comes as a Word file, because its words are changed by hand. `meeting`: hours, place and
-    people of a meeting are typed for it. `act` is the act that names the signed paper,
-    `also` one that records a part of the same. `period` is the one that a periodic report covers.
+    `viet` is its Vietnamese name, and `about` the type of its subject. `symbol` is the
+    abbreviation in its reference number; empty if it has no number. `word` is whether it also
+    comes as an editable Word file. `meeting` is whether the user types a meeting's times, place
+    and officers for it. `act` is the command that cites the signed document, and `also` a
+    command that records part of the same. `period` is what a periodic report covers.
     """
 
     viet: str
@@ -75,7 +76,7 @@ class Trait(NamedTuple):
 
     @property
     def acts(self) -> tuple[str, ...]:
-        """Return the acts from whose bodies the paper is drafted."""
+        """Return the commands from whose request bodies the document can be drafted."""
         return tuple(filter(None, (self.act, self.also)))
 
 

@@ -20,7 +20,9 @@ _NUMBER_ALONE = re.compile(r"\d+(?:/\d{4})?/(\S+)")
 
 
 def legal_basis(rules: Regulation) -> list[str]:
-    """Return the lines that begin with «Căn cứ». An example or a construction says that it is one.
+    """Return the «Căn cứ» (pursuant to) lines that open a document.
+
+    A regulation that is only an example, or has no official text, is marked as such.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> legal_basis(regulation())
@@ -36,7 +38,7 @@ def legal_basis(rules: Regulation) -> list[str]:
 
 
 def committee_basis(rules: Regulation) -> list[str]:
-    """Return those lines for a people's committee: first its laws, unless the regulation has them.
+    """Return `legal_basis` preceded by any missing laws that empower a people's committee.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> committee_basis(regulation())[:2]
@@ -48,7 +50,7 @@ def committee_basis(rules: Regulation) -> list[str]:
 
 
 def with_laws_dated(paper: PrintedPaper, day: date) -> PrintedPaper:
-    """Return a paper of a day with the laws among its grounds cited in full, each once."""
+    """Return a copy whose legal bases cite each law once, in full, as in force on `day`."""
     parts: list[Part] = []
     for part in paper.parts:
         if isinstance(part, Paragraph) and part.italic and (law := full_citation(part.text, day)):
@@ -60,7 +62,7 @@ def with_laws_dated(paper: PrintedPaper, day: date) -> PrintedPaper:
 
 
 def _basis(basis: str) -> str:
-    """Return a legal basis without its first words and its last mark.
+    """Normalise a legal basis: drop «Căn cứ» and final punctuation, and expand a bare number.
 
     >>> _basis("152/2025/NĐ-CP"), _basis("Căn cứ Luật Thi đua, khen thưởng;")
     ('Nghị định số 152/2025/NĐ-CP', 'Luật Thi đua, khen thưởng')

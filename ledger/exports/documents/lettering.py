@@ -16,10 +16,10 @@ FONTS = Path(__file__).parent / "templates" / "fonts"
 """Liberation Serif, as wide as Times New Roman; its licence is beside it."""
 MISSING = "□"
 KEPT = frozenset({"\n", "\u00a0"})
-"""Line breaks, and blanks at which no line ends."""
+"""Whitespace that is preserved: line breaks and no-break spaces."""
 _WINDOWS_UNICODE = (3, 1)
 _SEGMENTS = 4
-"""The format of a table of letters that has all of Unicode's first plane, in segments."""
+"""The «cmap» subtable format that maps Unicode's Basic Multilingual Plane in segments."""
 
 
 def replace_letters(part: Any, letters: Mapping[int, str]) -> Any:  # noqa: ANN401 — a paper, or anything in it
@@ -57,7 +57,7 @@ def _printable(letter: str) -> str:
 
 @cache
 def letters() -> frozenset[int]:
-    """Return the code points for which every style of the font has a shape."""
+    """Return the code points for which every style of the font has a glyph."""
     return frozenset.intersection(*(_letters_in(file) for file in sorted(FONTS.glob("*.ttf"))))
 
 
@@ -84,7 +84,7 @@ def _letters_in(file: Path) -> frozenset[int]:
 
 
 def _in_segments(font: bytes, table_start: int) -> list[int]:
-    """Return the code points of a table in segments that lead to a shape."""
+    """Return the code points that a format 4 «cmap» subtable maps to a glyph."""
     count = struct.unpack_from(">H", font, table_start + 6)[0] // 2
     row = f">{count}H"
     ends = struct.unpack_from(row, font, table_start + 14)

@@ -1,4 +1,7 @@
-"""The minutes (biên bản) of the preparatory meeting: what was agreed, and what was not."""
+"""The minutes (biên bản) of a cluster's preparatory meeting, where its units agree on scores.
+
+They list the totals, each criterion whose points changed, and the open disagreements.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -37,7 +40,7 @@ from ledger.rulebook.unitemised import UNITEMISED, line_called
 
 _ROOM_TO_SIGN = "\u00a0\n\u00a0"
 _ON_ONE_PAGE = 20
-"""So many rows with room to sign are sure to fit on a page."""
+"""The most rows of the signature list that are sure to fit on one page."""
 
 
 @dataclass(frozen=True)
@@ -52,7 +55,7 @@ class MinutedMeeting:
     signed: DocumentRef | None = None
 
     def left_open(self, unit: str, criterion: str) -> bool:
-        """Return whether a figure was not agreed."""
+        """Return whether a unit's points on a criterion are still disputed."""
         return any((d.unit, d.criterion) == (unit, criterion) for d in self.disputes)
 
 
@@ -105,7 +108,7 @@ def minutes(scores: ClusterScores, meeting: MinutedMeeting, letter: Letterhead) 
 def _opening(scores: ClusterScores, meeting: MeetingTold | None, letter: Letterhead) -> list[Part]:
     particulars = letter.typed
     day = particulars.model_copy(update={"date": meeting.held_on if meeting else None})
-    # Left blank, to be filled in.
+    # If attendance was only assumed, leave it blank to be filled in by hand.
     meeting = None if meeting and meeting.attendance_assumed else meeting
     present = _unit_names(scores, meeting.present) if meeting and meeting.present else BLANK
     if meeting and meeting.standing_body_present:
@@ -147,7 +150,7 @@ def _sentence_or_blank(text: str | None) -> str:
 
 
 def _name(person: str | None) -> str:
-    """Return the name of somebody typed with their post after a comma."""
+    """Return the name from a text of the form "name, job title"."""
     return (person or "").partition(",")[0]
 
 

@@ -97,7 +97,7 @@ class Particulars(Value):
 
 @dataclass(frozen=True)
 class Letterhead:
-    """The head and the end of one paper of an office, and its proof line."""
+    """What frames one document: its office's settings, typed details, and provenance footer."""
 
     office: OfficeSettings
     typed: Particulars
@@ -134,10 +134,10 @@ class Letterhead:
         over: str | None = None,
         dated: bool = True,
     ) -> PrintedPaper:
-        """Return a paper with the head and the proof line of this letterhead.
+        """Return a document that wraps `parts` in this letterhead.
 
-        `over` is the line above the office's name, if it is another than usual. `dated`: the head
-        has place and day, as all have but minutes.
+        `over` overrides the line above the office's name. `dated` is whether the header shows a
+        place and date; minutes have none.
         """
         paper = PrintedPaper(
             layout=layout,
@@ -168,7 +168,7 @@ class Letterhead:
         )
 
     def closing(self, last: str, first: Iterable[str] = ("Như trên",)) -> Closing:
-        """Return the end of a letter; `first` are the receivers that follow from the letter."""
+        """Return a letter's ending. `first` are recipients to list before the office's usual."""
         return Closing(f"{last}./.", self.receivers(first), self.signature)
 
     def receivers(self, first: Iterable[str] = ()) -> tuple[str, ...]:
@@ -178,7 +178,7 @@ class Letterhead:
 
 
 def day_in_words(particulars: Particulars) -> str:
-    """Return a paper's day as its head has it."""
+    """Return a document's date as «ngày … tháng … năm …», with blanks if it has none."""
     if particulars.date is None:
         return f"ngày {BLANK} tháng {BLANK} năm {BLANK}"
     day, month = f"{particulars.date.day:02d}", particulars.date.month

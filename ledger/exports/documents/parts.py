@@ -1,15 +1,15 @@
-"""The parts of a paper in their order: text and tables, without how they are drawn."""
+"""The model of a generated document: text and tables, independent of PDF or Word rendering."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
 _WITH_A_SIGNATURE, _FITS_A_PAGE = 300, 1_500
-"""Numbers of letters: about four lines, and half a page."""
+"""Lengths in characters: the text to keep with a signature, and the longest paragraph to keep."""
 
 Align = Literal["left", "center", "right"]
 Layout = Literal["letter", "form", "wide"]
-"""A letter has margins for binding; a form has its page numbers at the foot; a wide one lies."""
+"""A letter has margins for binding, a form has page numbers at the foot, and wide is landscape."""
 WIDE_TEXT = 262
 """The width of a wide paper within its margins, in millimetres."""
 
@@ -155,9 +155,10 @@ Part = (
 
 @dataclass(frozen=True)
 class PrintedPaper:
-    """A paper: its head, its parts, and the line that says what it was made from.
+    """A whole document: header, body parts, and `proof`, the footer naming its source data.
 
-    `number` and `place` are the whole lines below the head; empty where a paper has none.
+    `over` is the parent organisation, printed above the `issuer`. `number` and `place` are the
+    complete lines for the reference number and for place and date; empty if there are none.
     """
 
     layout: Layout
@@ -175,9 +176,10 @@ class PrintedPaper:
 
 
 def signed_ends(parts: Sequence[Part]) -> list[tuple[int, int]]:
-    """Return the first and the last of the parts that stay on one page with each signature.
+    """Return for each signature the first and last index of the parts to keep on its page.
 
-    They have some lines of text. If the first is a table, only its last rows are meant.
+    A signature must not stand alone, so the range includes a few lines of preceding text. If it
+    begins with a table, only that table's last rows need to stay with the signature.
 
     >>> signed_ends([Paragraph("…" * 400), Heading("2."), Paragraph("Không có."), Signatures(())])
     [(0, 3)]

@@ -1,4 +1,7 @@
-"""What the ledger knows of a cluster's first six months, or of its year, for the report on them."""
+"""Collect the data for a cluster's half-year or annual report.
+
+A "model" is an exemplary initiative that a unit registers and that others may adopt.
+"""
 
 from calendar import monthrange
 from collections.abc import Iterator
@@ -39,7 +42,7 @@ _NOT_COUNTED = frozenset(
 
 @dataclass(frozen=True)
 class PeriodFacts:
-    """The work of a cluster from `first` to `last`, as far as it was done by `until`."""
+    """A cluster's work in the period from `first` to `last`, counted up to the day `until`."""
 
     season_name: str
     first: date
@@ -69,7 +72,7 @@ class PeriodFacts:
 
     @property
     def activities(self) -> list[ActivityHeld]:
-        """Return what was held besides meetings."""
+        """Return the joint activities other than meetings."""
         return [facts for facts in self.work if isinstance(facts, ActivityHeld)]
 
 
@@ -100,7 +103,7 @@ def six_months_end(first: date) -> date:
 def why_no_report(
     ledger: Ledger, season: str, period: Period, on: date, until: Cut | None = None
 ) -> str | None:
-    """Return why no report on a period can be written on a day, if that is so for all clusters."""
+    """Return why no cluster can report on a period on the day `on`, or None if they can."""
     year = ledger.state(Season, season, until=until)
     for recorded in year.past:
         facts = recorded.facts
@@ -117,7 +120,10 @@ def why_no_report(
 def report_facts(
     ledger: Ledger, season: Season, cluster: str, period: Period, *, as_of: int, on: date
 ) -> ReportFacts:
-    """Return what a report written on a day says. Unknown: there was no such cluster by then."""
+    """Return the data for a report dated `on`.
+
+    Raises Unknown if the cluster did not exist by then, or `why_no_report` gives a reason.
+    """
     code = season.code(1)
     cut = Cut(as_of, on)
     if reason := why_no_report(ledger, code, period, on, Cut(as_of)):

@@ -1,4 +1,8 @@
-"""A cluster's report (báo cáo) of six months or of the year: figures, and places left to write."""
+"""A cluster's half-year or annual report (báo cáo), with placeholders for the prose.
+
+Each section is a generator of document parts, and is omitted if it yields none. A "model"
+is an exemplary initiative that a unit registers; a "duty" is a task that the regulation sets.
+"""
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -40,7 +44,7 @@ Section = Callable[[ReportFacts], Iterator[Part]]
 
 
 def periodic_report(facts: ReportFacts, letter: Letterhead) -> PrintedPaper:
-    """Return the report (A.II.2.1.a). A section on scores or awards needs some to tell of."""
+    """Return the report (A.II.2.1.a), without the sections that have no content."""
     names, now, half = facts.known, facts.now, facts.period == "HALF_YEAR"
     period = f"6 tháng đầu {letter.year}" if half else letter.year
     coming = f"6 tháng cuối {letter.year}" if half else "năm tiếp theo"
@@ -159,7 +163,10 @@ def _registrations(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _not_sent(facts: ReportFacts) -> Iterator[Part]:
-    """Yield why a unit that registered has not met its duty, where both must be told."""
+    """Yield which units have not sent their registration to the council or the cluster's head.
+
+    Only the regulations that come with the program require both.
+    """
     names, models = facts.known, facts.now.models
     if not names.rules.is_shipped:
         return
@@ -215,7 +222,7 @@ def _duties(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _duty_outcome(duties: Sequence[DutyTold], names: ClusterNames) -> str:
-    """Return how a duty was met; of one for each unit, who was late and who is overdue."""
+    """Describe how a duty was met; for a duty per unit, name who was late or is overdue."""
     if not all(duty.unit for duty in duties):
         states = (
             duty.state_name.removesuffix(", không quy định thời hạn")
@@ -383,7 +390,7 @@ def _comparison(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _figures(facts: PeriodFacts) -> dict[str, str]:
-    """Return the figures that are compared; points on different scales have no mean."""
+    """Return the statistics to compare between years; no mean if the scores' scales differ."""
     rows = [row for row in facts.standings.rows if row.left_on is None]
     points = [row.figure for row in rows if row.figure is not None]
     scales = _scales(row for row in rows if row.figure is not None)

@@ -1,4 +1,7 @@
-"""The statement of a unit's result (bản giải trình kết quả thi đua): a sheet for its head."""
+"""The statement (bản giải trình) that explains to a unit's head how its result came about.
+
+A "step" is an event that led to the result. A "rival" is a unit competing for the same award.
+"""
 
 from collections.abc import Iterator
 
@@ -29,7 +32,7 @@ from ledger.questions.plain_words import for_officials, sentence, with_titles
 def result_statement(
     ledger: Ledger, result: UnitResult, names: NamesView, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the sheet. Of rivals it tells totals, awards, and which change cost a place."""
+    """Return the statement. Of rivals it reveals only totals, awards and decisive changes."""
     unit_and_cluster = (names.get(code, code) for code in (result.unit, result.cluster) if code)
     sentences = result_sentences(ledger, result, names)
     return letter.paper(
@@ -47,7 +50,10 @@ def result_statement(
 def steps_table(
     ledger: Ledger, result: UnitResult, names: NamesView, *, with_rivals: bool
 ) -> Iterator[Part]:
-    """Yield the table of the steps, if there are any."""
+    """Yield a table of the events that led to the result, if there are any.
+
+    Without `with_rivals`, a rival's event appears only if it was decisive, and without details.
+    """
     rows = []
     for step in (step for step in result.steps if with_rivals or step.decisive or not step.rival):
         event, units = step.event, [result.unit]

@@ -1,4 +1,8 @@
-"""Score sheets: the unit's own (phiếu tự chấm điểm), and the one with every layer of figures."""
+"""Printed score sheets: a unit's self-assessment (phiếu tự chấm điểm), and its full scorecard.
+
+A "layer" is the points at one stage of scoring: self-score, review, agreed, or council.
+The full sheet has a column for each. A "line" is one criterion, or a heading above several.
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 from decimal import Decimal
@@ -39,7 +43,7 @@ LAYERS: Mapping[str, str] = {
 
 
 def self_score(card: Explanation, names: ClusterNames, letter: Letterhead) -> PrintedPaper:
-    """Return the sheet by which a unit answers for its own figures (B.II.1)."""
+    """Return the sheet on which a unit signs for its self-assessed points (B.II.1)."""
     common = named_for_most(card.lines)
     rows = []
     for line in (line for line in card.lines if not line.rest_of):
@@ -123,6 +127,7 @@ def _criterion_cells(line: LineExplained) -> tuple[Cell, ...]:
 def _heading(
     card: Explanation, line: LineExplained, layers: Sequence[str], also: int = 0
 ) -> PrintedRow:
+    """Return the row of a group of criteria with its sums, and `also` trailing empty cells."""
     figures = [Cell(viet(s), "right", bold=True) for s in sums(card.lines, line.criterion, layers)]
     begin = (
         Cell(line.criterion, "center", bold=True),
@@ -133,7 +138,7 @@ def _heading(
 
 
 def _totals(card: Explanation, layers: Sequence[str], also: int = 0) -> list[PrintedRow]:
-    """Return the total, below the sums that it was cut or rescaled from."""
+    """Return the total's row, preceded by the raw sum if the total was capped or rescaled."""
     rows = []
     for name, most_of_all, points in (
         ("Cộng các tiêu chí", "", card.sums or card.uncut),

@@ -1,4 +1,9 @@
-"""The query results from which a cluster's documents are made, all for one point in time."""
+"""The query results from which a cluster's documents are made, all for one point in time.
+
+A "card" is a unit's scorecard, a "line" one of its criteria, and a "figure" a line's points.
+A "layer" is the points at one stage of scoring: self-score, review, agreed, or council.
+A "reckoning" is a view of the journal at a point in time.
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
@@ -43,7 +48,7 @@ class ClusterNames:
     names: NamesView
     cluster: str
     council: str
-    """The name of the council, as that of its standing body."""
+    """The council's name; `standing_body` is the name of its secretariat."""
     standing_body: str
     head_unit: str | None
     titles: Mapping[Role, str]
@@ -59,12 +64,12 @@ class ClusterNames:
 
     @property
     def first_scored(self) -> str:
-        """Return the words before the points with which a line begins."""
+        """Return the words before a criterion's initial points, such as «đơn vị tự chấm»."""
         return "đơn vị tự chấm" if self.rules.scoring.self else f"điểm {self.first_points}"
 
     @property
     def first_points(self) -> str:
-        """Return what the points are called with which a card begins."""
+        """Return the regulation's term for a scorecard's initial points."""
         return first_points(self.rules.scoring)
 
     @property
@@ -74,7 +79,7 @@ class ClusterNames:
 
     @property
     def scale(self) -> str:
-        """Return the regulation's points in all; nothing where each criteria set has its own."""
+        """Return the maximum total as text; empty if each criteria set has its own."""
         total = self.rules.scale.total
         return "" if total == "CRITERIA" else viet_whole(total)
 
@@ -104,7 +109,7 @@ class ClusterScores:
 
     @property
     def scale(self) -> str:
-        """Return the points in all of the cards; where they differ, each figure once."""
+        """Return the scorecards' distinct maximum totals as text."""
         totals = {card.card_scale.total for card in self.cards.values() if card.card_scale}
         return "; ".join(map(viet_whole, sorted(totals))) or self.places.scale
 
@@ -137,7 +142,10 @@ def scores_in(
 def places(
     ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
 ) -> ClusterNames:
-    """Return the names and titles around a cluster. Unknown: there was no such cluster by then."""
+    """Return the names and titles for a cluster's documents.
+
+    Raises Unknown if the cluster did not exist by then.
+    """
     if not (state := ledger.state(Cluster, cluster, until=Cut(as_of))).version:
         raise Unknown(f"không có cụm, khối {cluster}")
     year = ledger.state(Season, season, until=Cut(as_of))
@@ -172,9 +180,9 @@ def changes(line: LineExplained, layers: Collection[str] = LATER_LAYERS) -> list
 
 
 def why(step: FigureStep, besides: DocumentRef | None = None) -> str:
-    """Return the reason for a figure and the documents named for it, or that there is neither.
+    """Return the reason for a change of points and the documents cited, or "no reason given".
 
-    `besides` is the paper that says so, which does not cite itself.
+    `besides` is the document being written, which must not cite itself.
     """
     reason = "lý do đã được xóa theo quyết định" if step.erased else step.reason
     if step.restates:
@@ -216,7 +224,7 @@ def remainders(
 
 
 def most(line: LineTold) -> str:
-    """Return the most points of a criterion.
+    """Return a criterion's maximum points as text.
 
     >>> most(LineTold(criterion="P.1", type="penalty", max=Decimal("25.00")))
     'trừ 25'

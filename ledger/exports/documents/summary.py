@@ -1,7 +1,8 @@
-"""The summary (bảng tổng hợp): the figures of all units of a cluster on one sheet, by rank.
+"""The summary (bảng tổng hợp): the points of all units of a cluster on one sheet, by rank.
 
-Every line of a scorecard counts in exactly one column, and a last column holds what caps and
-rescaling change. So the figures of a row add up to its total, in each layer.
+Each column is split by "layer", the points at one stage of scoring: self-score, review,
+agreed, or council. Every criterion counts in exactly one column, and a last column holds the
+effect of caps and rescaling. So in each layer a row adds up to its total.
 """
 
 from collections.abc import Iterator, Sequence
@@ -30,7 +31,7 @@ from ledger.rulebook.scale import NOTHING
 from ledger.rulebook.total_line import TOTAL_LINE
 
 _STEPS = 3
-"""So many layers fit beside each other."""
+"""The most layers that are shown side by side."""
 _NUMBER, _NAME, _TOTAL, _RANK, _RESULT = 8, 24, 11.0, 11, 28
 """Widths in millimetres: a row's number, a name at least, a total, a rank, a grade or an award."""
 _WORD = 12.6
@@ -46,9 +47,9 @@ _ORDER = (_BASE, *_OUTSIDE_BASE.values(), _UNITEMISED, _LIMITS)
 
 @dataclass
 class SummaryColumn:
-    """A part of the total, with its points by unit and layer.
+    """One component of the total, with its points by unit and layer.
 
-    `criteria` are the groups or criteria that have it to themselves; criteria sets may differ.
+    `criteria` are the groups or criteria that it represents, which may differ between units.
     """
 
     title: str
@@ -65,7 +66,7 @@ class SummaryColumn:
         return f"{self.title}\n{'; '.join(dict.fromkeys(map(most, self.criteria)))}".strip()
 
     def width(self, layers: int) -> float:
-        """Return the width of each of so many layers, in millimetres."""
+        """Return the width in millimetres of each subcolumn, given the number of layers."""
         figures = (_width(viet(points)) for points in (NOTHING, *self.points.values()))
         return max(*figures, _WORD / layers if self.title in _ORDER else 0)
 
@@ -187,9 +188,9 @@ def _notes(scores: ClusterScores, columns: Sequence[SummaryColumn], layer: str) 
 def _fit_to_page(
     scores: ClusterScores, layers: Sequence[str], results: int
 ) -> tuple[list[SummaryColumn], tuple[str, ...]]:
-    """Return the columns and the layers for which there is room beside `results` millimetres.
+    """Return the columns and layers that fit when `results` millimetres are reserved.
 
-    The middle layers give way first, then the unit's own, and at last the groups.
+    To save space it drops the middle layers, then the first, and finally merges the groups.
     """
     room = WIDE_TEXT - _NUMBER - _NAME - _RANK - results
     counts = range(min(_STEPS, len(layers)), 1, -1)
@@ -251,10 +252,10 @@ def _title(line: LineTold, *, by_group: bool) -> str:
 
 
 def _field(scores: ClusterScores, card: Explanation, layer: str) -> str:
-    """Return the field that has a card's points under a layer's heading.
+    """Return the name of the attribute that holds a card's points for a layer.
 
-    An office's own regulation calls the last layer the final points. Where the council changed
-    nothing, these are the cluster's.
+    Under an office's own regulation the last layer is labelled "final points". If the council
+    changed nothing, those are the cluster's points.
     """
     if layer == "COUNCIL" and not scores.places.rules.is_shipped and card.layer in _OF_CLUSTER:
         return LAYER_FIELDS[card.layer]
@@ -268,6 +269,6 @@ def _widths(columns: Sequence[SummaryColumn], layers: Sequence[str]) -> list[flo
 
 
 def _width(figure: str) -> float:
-    """Return the width of a figure in a column: digits are half as wide as the letters are high."""
+    """Estimate a number's printed width in millimetres, with padding; a digit is half an em."""
     ems = sum(0.25 if sign in ",." else 0.5 for sign in figure)
     return round(ems * _SIZE * 0.353 + 1.65, 2)

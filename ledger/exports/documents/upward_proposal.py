@@ -23,7 +23,7 @@ def granted_above(rules: Regulation) -> list[str]:
 
 
 def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
-    """Return the office's last proposal to the body above it. Refused: it has made none."""
+    """Return the office's latest proposal to its superior. Raises Refused if it has made none."""
     rules = year.rules
     events = year.proceedings.last_proposals(granted_above(rules))
     if not events:

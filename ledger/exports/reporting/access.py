@@ -1,7 +1,10 @@
-"""The database roles of schema `reports`: one for each ledger that writes, and those who read.
+"""Manage the database roles of schema `reports`: a writer for each ledger, and readers.
 
-Row-level security keeps each writer to its own log. Under it only the owner or a superuser can
-`pg_dump` the tables, so it is switched on only when a ledger from another database is admitted.
+Several ledgers can share the schema; each one's rows are keyed by the name of its `log`.
+`owner` is always the connection URL of the database's owner.
+
+Row-level security keeps each writer to its own log. Under it only the owner or a superuser
+can `pg_dump` the tables, so it is enabled only when a ledger from another database is admitted.
 """
 
 from contextlib import closing, suppress
@@ -70,7 +73,7 @@ def writer_of(log: str) -> str:
 def admit(owner: str, log: str, role: str) -> str | None:
     """Let a role write the rows of one log; return its password if the role is new.
 
-    MendFirst: the schema or the role cannot be made, or the role would reach other rows too.
+    Raises MendFirst if the schema or role cannot be created, or the role has other rights.
     """
     if not log or not log.isprintable() or " " in log:
         raise MendFirst(f"«{log}» không phải tên nhật ký; tên đó có dạng thidua.don-vi.vn/so")
@@ -116,9 +119,10 @@ def dismiss(owner: str, *, log: str | None = None, role: str | None = None) -> d
 
 
 def make_reader(owner: str, role: str) -> str | None:
-    """Let a role read the schema, later tables too; return its password if the role is new.
+    """Let a role read the schema, including future tables; return its password if it is new.
 
-    MendFirst: the schema or the role cannot be made, or the role may write, or has another ledger.
+    Raises MendFirst if the schema or role cannot be created, or if the role can write or has
+    rights in another ledger.
     """
     name = Identifier(role)
     with connect(owner, autocommit=True) as connection:
@@ -149,7 +153,7 @@ def is_reader(owner: str, role: str) -> bool:
 
 
 def revoke_reader(owner: str, role: str) -> None:
-    """Take back what `make_reader` gave in this database. MendFirst: the role is no reader."""
+    """Undo `make_reader` in this database. Raises MendFirst if the role is not a reader."""
     with connect(owner) as connection:
         if role not in _readers(connection):
             raise MendFirst(
@@ -220,6 +224,7 @@ def _logs_of(connection: Connection[Any], role: str) -> set[str]:
 
 
 def _is_powerful(connection: Connection[Any], role: str) -> bool:
+    """Return whether a role is a superuser, bypasses row-level security, or owns the schema."""
     return connection.execute(_POWERFUL, (role,)).rowcount > 0
 
 

@@ -1,4 +1,9 @@
-"""A request for a feed, as the web and the command line both take it: a page, or all rows."""
+"""Serve a request for a feed, one page or all rows, for both the web and the command line.
+
+A feed is a flat table for external reporting tools. An incremental feed returns the rows
+changed after a journal position, and a resume token with which to continue. A snapshot feed
+always returns all its rows.
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -54,7 +59,7 @@ FOLLOWING = ("after", "resume", "cursor", "limit")
 
 
 class FeedRequest(NamedTuple):
-    """What is asked of a feed; None is what was left out."""
+    """The parameters of a request for a feed; None means that one was omitted."""
 
     name: str
     season: str | None = None
@@ -72,7 +77,7 @@ class FeedRequest(NamedTuple):
 
     @property
     def shape(self) -> Feed:
-        """Return the feed's declaration. Unknown: there is no such feed."""
+        """Return the feed's declaration. Raises Unknown if there is no such feed."""
         if self.name not in SERVED:
             raise Unknown(f"không có luồng {self.name}; có: {', '.join(SERVED)}")
         return SERVED[self.name]
@@ -98,9 +103,9 @@ def decimals_of(name: str) -> set[str]:
 def read_page(ledger: Ledger, feed_request: FeedRequest) -> FeedPage:
     """Return a page with its resume token; a snapshot is one page.
 
-    Unknown: no such feed, season or cluster. Refused: a parameter does not fit. Conflict: what the
-    reader has read is not, or no longer, this ledger's history, or was read under another
-    definition of the feed. Damaged: as by `feed`.
+    Raises Unknown if there is no such feed, season or cluster, and Refused for an invalid
+    parameter. Raises Conflict if the token is not, or no longer, from this ledger's history, or
+    is from another version of the feed. Raises Damaged as `feed` does.
     """
     if feed_request.is_snapshot:
         with read_whole(ledger, feed_request) as whole_rows:
@@ -126,9 +131,9 @@ def read_page(ledger: Ledger, feed_request: FeedRequest) -> FeedPage:
 
 @contextmanager
 def read_whole(ledger: Ledger, feed_request: FeedRequest) -> Iterator[WholeFeed]:
-    """Yield all rows from where the reader stands. Raises what `read_page` does.
+    """Yield all rows after the reader's position, unpaged. Raises as `read_page` does.
 
-    After the token of a page that was not the last, the rows of its last position come again.
+    When resuming from a page that was not the last, the rows at its last position are repeated.
     """
     after, _ = _start(ledger, feed_request)
     if feed_request.name in _SNAPSHOTS:
@@ -146,7 +151,7 @@ def read_whole(ledger: Ledger, feed_request: FeedRequest) -> Iterator[WholeFeed]
 
 
 def _snapshot(ledger: Ledger, feed_request: FeedRequest) -> list[FeedRow]:
-    """Return a snapshot's rows, without the seasons or clusters that need a lost stream."""
+    """Return a snapshot's rows, skipping seasons or clusters that depend on a lost stream."""
     rows_of = _SNAPSHOTS[feed_request.name]
     try:
         return [
@@ -179,9 +184,9 @@ def _narrower_requests(ledger: Ledger, feed_request: FeedRequest) -> Iterator[Fe
 
 
 def resume_after(ledger: Ledger, feed_request: FeedRequest, position: int) -> str | None:
-    """Return the token of a reader who has all rows up to a position; a snapshot has none.
+    """Return the token for a reader who has all rows up to `position`; None for a snapshot.
 
-    It takes a connection, so call it when `read_whole` has given back its own.
+    This takes a database connection, so call it after `read_whole` has released its own.
     """
     return None if feed_request.is_snapshot else str(_token(ledger, feed_request, position))
 
@@ -233,7 +238,10 @@ def _start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
 
 
 def _mask(ledger: Ledger) -> int:
-    """Return what invalidates all tokens after a repair, which changes rows without an event."""
+    """Return the value mixed into every token, which changes with each repair of the ledger.
+
+    A repair changes rows without an event, so it must invalidate all tokens.
+    """
     return ledger.checked.verdicts.read().repaired_at
 
 

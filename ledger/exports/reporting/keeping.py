@@ -22,17 +22,18 @@ from ledger.ledger import DATABASE_AWAY, Ledger
 GATHER_SECONDS = 1.0
 """The pause between batches: the longer it is, the fewer times the feeds are asked."""
 EXTEND_SECONDS = 10.0
-"""How often columns are tried again that an upgrade could not add."""
+"""The interval between attempts to add columns that an upgrade could not add."""
 AWAY_SECONDS = 30.0
-"""For so long, a failure in the ledger's own database is left to the check of that database."""
+"""How long an outage of the ledger's own database goes unreported here; it has its own check."""
 
 
 class _View(BatchView):
-    """A view that is not written from a standby, and does not wait long for anybody's lock."""
+    """A view that is never written from a standby database, and waits only briefly for locks."""
 
     on_standby: Callable[[], bool]
 
     def elected(self, cursor: Cursor[DictRow], log: str, *, wait: bool = False) -> bool:
+        """Try to become the process that writes a log's rows, and return whether it worked."""
         if self.on_standby() or not super().elected(cursor, log, wait=wait):
             return False
         # While a batch waits it holds the read models, for which a rebuild would wait in turn.
@@ -41,7 +42,10 @@ class _View(BatchView):
 
 
 class ReportKeeper:
-    """Within a `with` block a thread follows the ledger; any number of keepers may do so."""
+    """Copies a ledger's rows to `reports`, in a background thread while used as a context.
+
+    Any number of keepers may run for the same ledger.
+    """
 
     def __init__(
         self,
@@ -52,11 +56,11 @@ class ReportKeeper:
         owner: str | None = None,
         shares_at_first: bool | None = None,
     ) -> None:
-        """Take the ledger and the writer's address; the one connection is opened when needed.
+        """Set up the keeper; `address` is the writer role's URL, connected to on first use.
 
-        `log` names the rows, by default as the ledger's first log. `owner` is given if the schema
-        lies in the ledger's database, and adds what an upgrade could not. `shares_at_first`: as
-        for `ReportsProjection`.
+        `log` keys the rows, by default the name of the ledger's first log. `owner` is the owner's
+        URL, given if the schema is in the ledger's own database; it is used to add tables and
+        columns that an upgrade could not. For `shares_at_first`, see `ReportsProjection`.
         """
         application = ledger.application(name=log)()
         self._ledger, self._owner, self.log = ledger, owner, application.name
@@ -72,8 +76,8 @@ class ReportKeeper:
     def catch_up(self, *, refill: bool = False) -> int:
         """Bring the tables up to the ledger's last event, and return its position.
 
-        If the ledger does not share its rows, remove them and return 0.
-        `refill`: write all rows anew. MendFirst: the ledger's database is a standby.
+        If the ledger does not share its rows, remove them and return 0. `refill` rewrites all rows.
+        Raises MendFirst if the ledger's database is a standby.
         """
         if self._on_standby():
             raise MendFirst("máy chủ PostgreSQL chỉ cho đọc: hãy chạy lệnh này với máy chủ chính")

@@ -1,9 +1,9 @@
-"""The tables of schema `reports`, made from the feeds' declarations, and how they are upgraded.
+"""Create and upgrade the tables of schema `reports`, which mirror the feeds for SQL users.
 
-Other people's views and grants rest on these tables, so an upgrade only adds tables and columns.
-It never waits for a reader: what it cannot lock at once is left for the next time.
-
-No migration makes them, because they may be in another database.
+Several ledgers can share the schema; each one's rows are keyed by the name of its `log`.
+Other people's views and grants depend on the tables, so an upgrade only adds tables and
+columns. It never waits for a reader: what it cannot lock at once is left for the next time.
+No migration creates them, because they may be in another database.
 """
 
 from collections.abc import Iterable, Iterator
@@ -105,7 +105,7 @@ OF_FEEDS = tuple(_table_of(name, feed) for name, feed in FEEDS.items() if feed.s
 TABLES = (WRITERS, TRACKING, SOURCES, *OF_FEEDS)
 
 Standing = dict[str, dict[str, str | None]]
-"""The comments of tables by column; a table's own is under the empty name."""
+"""The existing schema: table name → column name → comment. The key "" has the table's comment."""
 
 # An office may have had a schema of this name before. Only tables with our policy are ours.
 _STANDING = """
@@ -139,7 +139,7 @@ _LACKING_RIGHTS = """
 
 
 def standing(connection: Connection[Any]) -> Standing:
-    """Return the tables that a database has, without locking any."""
+    """Return the report tables that exist, with their columns and comments, without locking."""
     tables: Standing = {}
     for table, column, comment in connection.cursor(row_factory=tuple_row).execute(_STANDING):
         tables.setdefault(table, {})[column] = comment
@@ -152,10 +152,11 @@ def lacking(tables: Standing) -> list[str]:
 
 
 def extend(owner: str, writers: Iterable[tuple[str, str]] = (), *, home: bool = False) -> list[str]:
-    """Add what the schema lacks, as its owner; return why some of it could not be added now.
+    """Add missing tables, columns and rights; return the errors that prevented any of them.
 
-    `writers` are logs with the roles that write them. `home`: the roles that serve the ledger in
-    this database are admitted too. If nothing lacks, nothing is written.
+    `owner` is the owner's connection URL. `writers` are (log, role) pairs to admit. With `home`,
+    the roles that serve the ledger in this database are admitted too. If nothing is missing,
+    nothing is written.
     """
     obstacles = []
     with connect(owner, autocommit=True, session={"lock_timeout": "2s"}) as connection:

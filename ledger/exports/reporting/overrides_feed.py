@@ -1,4 +1,8 @@
-"""Query: the feed `overrides`, a whole snapshot. It has no reasons, and looks up no person."""
+"""The snapshot feed `overrides`. It omits reasons, and does not look up people's names.
+
+An override is a command that overwrote another organisation's entry, or something that had
+already been notified, voted on or decided.
+"""
 
 from collections.abc import Iterable, Iterator
 from datetime import date
@@ -48,7 +52,7 @@ OVERRIDES = declare(
 def override_rows(
     ledger: Ledger, as_of: Moment, valid_on: date | None, season: str | None, cluster: str | None
 ) -> Iterator[FeedRow]:
-    """Yield the overrides in the order of their page. Unknown: no such season or cluster."""
+    """Yield the overrides in their web page's order. Raises Unknown for a bad season or cluster."""
     answer = overrides(ledger, OverrideFilter(season, cluster), as_of=as_of, valid_on=valid_on)
     names = names_over_time(ledger, answer.as_of.position, valid_on)
 

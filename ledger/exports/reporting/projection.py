@@ -34,7 +34,7 @@ _STREAMS_MOST = 5_000
 """If more streams than this have events to catch up on, all feeds and seasons are asked."""
 
 _STREAMS = "select distinct originator_id from ledger.events where notification_id > %s limit %s"
-# Feeds read voidings without naming their streams, so each is asked after one.
+# Any feed may depend on a voided event without declaring its stream, so a voiding refreshes all.
 _VOIDED = "select 1 from reading.event where at_position > %s and voids is not null limit 1"
 # A rebuild puts new tables in place, whose rows may differ although their positions do not.
 _READ_MODELS = """
@@ -67,10 +67,10 @@ class ReportsProjection(BatchProjection):
         *,
         shares_at_first: bool | None = None,
     ) -> None:
-        """Take the view, the ledger, and what tries to add missing tables and columns.
+        """Set up the projection; `extend` tries to add missing tables and columns.
 
-        With `shares_at_first` the rows are there only while the ledger's administrator agrees; it
-        is the answer until the first such act.
+        Unless `shares_at_first` is None, rows are kept only while the ledger's administrator
+        consents. Its value is the default until consent is first given or withdrawn.
         """
         super().__init__(view)
         self._ledger, self._extend, self._at_first = ledger, extend, shares_at_first
@@ -142,7 +142,7 @@ class ReportsProjection(BatchProjection):
 
 
 def _affected_seasons(connection: Connection[Any], batch: Batch) -> dict[str, set[str | None]]:
-    """Return the seasons in which rows may have moved, by feed; None stands for all seasons."""
+    """Map each feed to the seasons whose rows may have changed; None means all seasons."""
     streams = {recorded.stream for recorded in batch.events}
     if batch.after:
         streams |= {
@@ -184,9 +184,9 @@ def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable
 
 @cache
 def _statements(table: ReportTable) -> tuple[bytes, bytes]:
-    """Return what writes the rows that differ, and what deletes rows by their keys.
+    """Return two SQL statements: one upserts the changed rows, one deletes rows by key.
 
-    Rows are given as JSON arrays, which the server reads faster than objects.
+    Rows are passed as JSON arrays, which the server reads faster than objects.
     """
 
     def identifiers(names: Iterable[str], *qualifier: str) -> Composed:

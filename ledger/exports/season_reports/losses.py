@@ -1,4 +1,9 @@
-"""Where points are lost, by criterion of the criteria set on which each card was scored."""
+"""The report of how many points a cluster's units lost on each criterion.
+
+A "card" is a unit's scorecard, and a "line" one of its criteria. Sometimes a document states
+only the points of a whole group, or the total. The difference from the sum of the criteria
+is then held in an extra line, called a "rest".
+"""
 
 from collections import defaultdict
 from decimal import Decimal
@@ -33,11 +38,11 @@ def lost_on(kind: str, most: Decimal, points: Decimal) -> Decimal | None:
 def losses(
     reckoning: Reckoning, season: str, cluster: str, cluster_name: str | None
 ) -> tuple[CriterionLoss, ...]:
-    """Return a cluster's criteria by set, the greatest mean loss of each set first.
+    """Return a row per criterion of each criteria set, the greatest mean loss first.
 
-    A line counts with its latest figure, unless its criterion does not apply to the unit. A code
-    that got another name or maximum in a later version of its set has a row for each. So has the
-    difference of a figure that a document states for a whole group, or for the total.
+    A line counts with its latest points, unless its criterion does not apply to the unit. If a
+    later version of a set changed a criterion's name or maximum, each variant gets a row. Each
+    rest also gets a row.
     """
     names_by_set = {
         (stream, version): {row.code: row.name for row in of_version.criteria}

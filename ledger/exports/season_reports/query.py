@@ -44,7 +44,7 @@ class ReportBasis:
     """A season at a point in time, from which its reports are made."""
 
     def __init__(self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None) -> None:
-        """Fix the point in time. Unknown: there was no such season by then."""
+        """Fix the point in time. Raises Unknown if the season did not exist by then."""
         cut, point = ledger.cut(as_of, valid_on)
         self._read = ledger.reckoning(cut)
         seasons = self._read.states(Season, undated=True)
@@ -62,7 +62,7 @@ class ReportBasis:
 
     @cached_property
     def _years(self) -> list[tuple[ClusterYears, list[UnitYears]]]:
-        """Each cluster's means and units; they are made again when its standings have changed."""
+        """Return each cluster's means and unit rows, cached until its standings change."""
         memoize, earlier = self._ledger.kept.cached_result, list[UnitYears]()
         if self.previous:
             names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
@@ -85,7 +85,7 @@ class ReportBasis:
         ]
 
     def units(self) -> list[UnitYears]:
-        """Return each ranked unit beside itself in the season before."""
+        """Return each ranked unit's result, with its result in the previous season."""
         return [row for _, units in self._years for row in units]
 
     def unranked_count(self) -> int:
@@ -177,7 +177,7 @@ REPORTS = {
 def season_report(
     ledger: Ledger, season: str, name: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> SeasonReport:
-    """Return one of `REPORTS`. Unknown: there is no such report, or was no such season by then."""
+    """Return one of `REPORTS`. Raises Unknown if there is no such report or season."""
     if name not in REPORTS:
         raise Unknown(f"không có báo cáo {name}; có: {', '.join(REPORTS)}")
     basis = ReportBasis(ledger, season, as_of, valid_on)

@@ -1,4 +1,4 @@
-"""A season against the one before. Totals are compared as shares of their scales, unrounded."""
+"""Compare a season with the previous one, using each total's unrounded share of its maximum."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -22,7 +22,7 @@ def round_points(figure: Decimal) -> Decimal:
 
 
 def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) -> list[UnitYears]:
-    """Return the units that have a rank, by cluster and rank, without a season before."""
+    """Return the ranked units by cluster and rank, with the previous season's fields unset."""
     units = []
     for overview in clusters:
         for row in overview.rows:
@@ -68,7 +68,7 @@ def _with_previous(now: UnitYears, previous: UnitYears) -> UnitYears:
 
 
 def means(units: Sequence[UnitYears], cluster: str | None, name: str | None) -> ClusterYears:
-    """Return the means of some units. A unit that joined or left does not move the change."""
+    """Return the units' means. The change counts only units that were ranked in both seasons."""
     shares = [row.points / row.out_of for row in units]
     pairs = [
         (row.points / row.out_of, row.previous_points / row.previous_out_of)

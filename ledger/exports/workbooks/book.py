@@ -40,7 +40,7 @@ PAGE_HEIGHT = _SHORT_SIDE - (_MARGIN + _FOOT) * _AN_INCH
 _SPARE = 0.95
 """Programs differ a little in how wide they make a column."""
 _SMALLEST_PRINT = 0.6
-"""A table that would be printed smaller than this goes on beside, on further pages."""
+"""The smallest print scale; a table that would need less is split across several pages."""
 POINTS = "#,##0.00_)"
 """How points are shown: with a little room before the frame."""
 GREY, HEAD_GREY = "#F2F2F2", "#E6E6E6"
@@ -88,7 +88,7 @@ class Book:
             self._book.set_properties({"author": "Sổ cái thi đua", "created": created_at})
 
     def look(self, **properties: object) -> Format:
-        """Return the format of a cell in a table: framed, with wrapped text, and what is given."""
+        """Return a cached cell format: bordered and wrapping, unless `properties` override that."""
         key = tuple(sorted(properties.items()))
         if key not in self._looks:
             style = {"border": 1, "valign": "vcenter", "text_wrap": True, **properties}
@@ -210,11 +210,11 @@ def print_on_a4(
     smallest: float = _SMALLEST_PRINT,
     height: float | None = None,
 ) -> None:
-    """Set how a table is printed: as wide as the page, or in parts of readable size.
+    """Set up printing: fit a table to the page's width, or split it if that is unreadable.
 
-    The first `kept` columns are repeated on every page; the others are parted in `blocks` of so
-    many columns, none of which is torn. A table whose height is given is printed upright, and is
-    kept on one page if it can still be read then.
+    `smallest` is the lowest acceptable scale. The first `kept` columns repeat on every page. The
+    rest break only between groups of `blocks` columns. If `height` is given, the table is
+    printed in portrait, and shrunk to one page's height if it stays readable.
     """
     side, other = (_LONG_SIDE, _SHORT_SIDE) if height is None else (_SHORT_SIDE, _LONG_SIDE)
     if height is None:

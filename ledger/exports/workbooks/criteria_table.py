@@ -1,7 +1,8 @@
-"""Points by criterion: criteria down, units across, four layers each (Điểm theo tiêu chí).
+"""The sheet of points by criterion (Điểm theo tiêu chí): criteria down, units across.
 
-Headings and totals are formulas. Under them stands the total that the ledger has recorded, so that
-a difference shows.
+Each unit has a column per "layer", the points at one stage of scoring: self-score, review,
+agreed, or council. Group sums and totals are formulas. Below them is the total that the
+ledger recorded, so that any difference shows.
 """
 
 from collections.abc import Mapping, Sequence
@@ -131,6 +132,7 @@ def _all_lines(cards: Sequence[Sequence[LineTold]]) -> dict[str, LineTold]:
                         break
             merged_lines.setdefault(line.criterion, line)
         all_lines = merged_lines | rest
+    # The stable sort moves only one line to the end: the total's part not split by criterion.
     last = rest_of(TOTAL_LINE)
     return dict(sorted(all_lines.items(), key=lambda item: item[0] == last))
 
@@ -156,7 +158,7 @@ def _criteria(book: Book, page: Worksheet, lines: Mapping[str, LineTold], scale:
 def _labels(
     book: Book, page: Worksheet, last: int, scale: Decimal | None, *, is_scaled: bool
 ) -> dict[str, int]:
-    """Write what the rows under the table are, and return where each is."""
+    """Write the labels of the footer rows; return the rows by key: sum, total, recorded."""
     says = {"sum": "Cộng các mục"} if is_scaled else {}
     says |= {"total": "TỔNG CỘNG", "recorded": "Tổng ghi trong sổ cái"}
     footer_rows = {}
@@ -170,7 +172,7 @@ def _labels(
 
 
 class _Unit(NamedTuple):
-    """The columns of a unit."""
+    """Writes one unit's columns: `of` is its scorecard, and `first` its first column."""
 
     book: Book
     page: Worksheet

@@ -28,9 +28,9 @@ COLUMNS = (
 def sheet_of_events(
     answer: EventList, names: NamesView, clauses: Mapping[int, str] | None = None
 ) -> Tab:
-    """Return what a list of events shows, with the names of each event's own day.
+    """Return a list of events as a sheet, with names as they were on each event's date.
 
-    `clauses` stand in place of the stored ids, by position.
+    `clauses` maps event positions to citations, shown in place of the stored clause ids.
     """
     return Tab("Các việc đã ghi", COLUMNS, _rows(answer, names, clauses), kept=1)
 

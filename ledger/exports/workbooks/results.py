@@ -1,7 +1,8 @@
 """The results of a cluster, or of all clusters of a season, as a workbook.
 
-Standings, points by criterion, changes after the self-scores, and awards, all for one point in
-time. That of a whole season ends with its signals.
+Its sheets show standings, points by criterion, changes after the self-scores, and awards,
+all for one point in time. A season's workbook ends with its "signals", patterns that an
+inspector should check. A "layer" is the points at one stage of scoring, such as the review.
 """
 
 from collections import defaultdict
@@ -64,7 +65,7 @@ REGISTER = (
 
 
 class Results(NamedTuple):
-    """The sheets of a workbook, the point in time that they show, and the line that proves it."""
+    """A workbook's sheets, their point in time, and the footer that names their source data."""
 
     sheets: tuple[Drawn, ...]
     as_of: CutTold
@@ -78,14 +79,14 @@ class Results(NamedTuple):
 def season_results(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Results:
-    """Return the results of all clusters. Unknown: there was no such season by then."""
+    """Return the results of all clusters. Raises Unknown if the season did not exist by then."""
     return _results(ledger, season, None, as_of, valid_on)
 
 
 def cluster_results(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> Results:
-    """Return the results of a cluster. Unknown: there was no such season or cluster by then."""
+    """Return a cluster's results. Raises Unknown if the season or cluster did not exist yet."""
     return _results(ledger, season, cluster, as_of, valid_on)
 
 
@@ -163,7 +164,7 @@ class _ClusterData(NamedTuple):
     whole: bool
     """All clusters of the season: then every table says which cluster a row is about."""
     corrected: Mapping[tuple[str, bool], Sequence[str]] = {}
-    """The notes on corrected figures, by unit and by whether they are about its awards."""
+    """Notes on corrections, keyed by (unit, True) for its awards and (unit, False) for the rest."""
 
     def _sheet(
         self,
@@ -172,9 +173,10 @@ class _ClusterData(NamedTuple):
         columns: Sequence[TabColumn],
         rows: Iterable[tuple[Cell, ...]],
     ) -> Tab:
-        """Return a sheet; each of its rows begins with the cluster, which is left out if alone.
+        """Return a sheet from rows whose first cell is the cluster's name.
 
-        The columns up to the unit's name stay in view.
+        That column is dropped in a single cluster's workbook. The columns up to the unit's name
+        are frozen.
         """
         frozen_count = [column.name for column in columns].index("Đơn vị") + 1
         title = f"{title} {self.year.upper()}"
@@ -206,6 +208,7 @@ class _ClusterData(NamedTuple):
     def _places(
         self, verdicts: Mapping[tuple[str, str], str], rules: Regulation
     ) -> Iterator[tuple[Cell, ...]]:
+        """Yield each unit's row of the standings sheet."""
         layers = layer_names(rules.scoring)
         stages = stages_under(rules)
         figures = [LAYER_FIELDS[layer] for layer in self._layers()]
@@ -345,7 +348,7 @@ def _capital(text: str) -> str:
 
 
 def _note(row: Standing) -> str:
-    """Return what has to be known of a unit's place."""
+    """Return remarks on a unit's rank: it left, is ranked by percent, is capped or incomplete."""
     notes = []
     if row.left_on:
         notes.append(f"rời cụm, khối sau ngày {viet_day(row.left_on)}")

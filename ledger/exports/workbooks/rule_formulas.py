@@ -1,6 +1,8 @@
-"""Spreadsheet formulas: a criterion's points from its result, and a card's total from its lines.
+"""Spreadsheet formulas for a criterion's points from its result, and for a scorecard's total.
 
-They are what `ledger.rulebook.formulas` and `scale` compute; the ledger computes them again itself.
+They mirror `ledger.rulebook.formulas` and `scale`; the ledger recomputes the values itself.
+A "leaf" is a criterion that has its own points. A "rest" holds points that were stated for
+a whole group or the total. A "surplus" is a leaf's points above its maximum, counted as bonus.
 """
 
 from collections.abc import Mapping, Sequence
@@ -18,15 +20,16 @@ _NEAR_ZERO = "0.000000001"
 
 
 def points_formula(rule: Rule, leaf: Leaf, cell: str, unit: str) -> str | None:
-    """Return the formula for the result in a cell, blank as long as the cell is.
+    """Return the formula that turns the result in `cell` into points, blank while the cell is.
 
-    None: the points depend on other units, on a target that was not set, or on a chosen level.
+    Return None if the points depend on other units, on an unset target, or on a chosen level.
     """
     exact = _exact(rule, leaf, cell, unit)
     return f'=IF(ISNUMBER({cell}),ROUND({exact},2),"")' if exact else None
 
 
 def _exact(rule: Rule, leaf: Leaf, cell: str, unit: str) -> str | None:
+    """Return the expression for the unrounded points, or None if the rule has no formula."""
     low, high = leaf.span()
     match rule:
         case Quantitative(formula="LINEAR_CAPPED") if target := rule.target_of(unit):
@@ -34,6 +37,7 @@ def _exact(rule: Rule, leaf: Leaf, cell: str, unit: str) -> str | None:
                 return f"MIN({leaf.max}*{target}/MAX({cell},{_NEAR_ZERO}),{high})"
             return f"MIN({leaf.max}*{cell}/{target},{high})"
         case Graded(bands=bands):
+            # Each band that is reached adds its difference from the band below it.
             steps, before = [], Decimal(0)
             for band in sorted(bands, key=lambda b: Decimal(b.at_least)):
                 steps.append(f"({cell}>={band.at_least})*({band.points - before})")
@@ -69,6 +73,7 @@ def total_formula(summing: Summing, rows: Mapping[str, int], column: int) -> str
     last = [code for code, covers in summing.rests.items() if code in rows and not covers]
     added_last = f"+{sum_of(last)}" if last else ""
     terms = {code: term for code, term in terms.items() if code not in last}
+    # Replace the terms under each cap with one capped term, stored under the first one's code.
     for cap in scale.caps:
         rests = (code for code, covers in summing.rests.items() if {*covers} <= {*cap.criteria})
         if below := [code for code in (*cap.criteria, *rests) if code in terms]:

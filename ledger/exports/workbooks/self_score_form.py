@@ -1,7 +1,9 @@
-"""The self-scoring form (phiếu tự chấm điểm) of a unit, to be filled in and read back.
+"""The Excel form (phiếu tự chấm điểm) on which a unit scores itself, to be uploaded later.
 
-Only entry cells are open, and they accept what the criteria set accepts. A hidden sheet says for
-which unit, season and criteria the form is; `ledger.tables.scores.printed_forms` reads it.
+Only the entry cells are unlocked, and they validate input as the criteria set does. A "leaf"
+is a criterion with its own points. If it has a `rule`, the unit enters a measured result or
+picks a level, and the points are computed. A hidden sheet ("marks") names the unit, season
+and criteria, for `ledger.tables.scores.printed_forms` to read.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -62,7 +64,7 @@ _WIDTHS = (7.0, 40.0, 8.0, 17.0, 10.0, 31.0, 20.0)
 _WITHOUT_RESULT = (7.0, 40.0, 8.0, 0.0, 10.0, 41.0, 27.0)
 _PASS = {PASSED: "Đạt", FAILED: "Không đạt"}
 _LONGEST_TITLE, _LONGEST_SAYING = 32, 255
-"""What fits into the hint of a cell."""
+"""The longest title and message, in characters, that a cell's validation hint can have."""
 
 
 class TypedLine(NamedTuple):
@@ -94,7 +96,7 @@ class SelfScoreForm(NamedTuple):
 def self_score_form(
     ledger: Ledger, season: str, unit: str, entries: Mapping[str, TypedLine] | None = None
 ) -> SelfScoreForm:
-    """Return the form of a unit. Unknown: it has no criteria in this season yet."""
+    """Return a unit's form. Raises Unknown if it has no criteria in this season yet."""
     criteria = unit_criteria(ledger, season, unit)
     names = names_in_season(ledger, season, None, None)
     duties = calendar(ledger, season, criteria.cluster).duties
@@ -175,7 +177,7 @@ class _Drawing:
         self.page.write_string(row, 0, text, cell_format)
 
     def _missing(self, row: int) -> None:
-        """Count the criteria that must have something, and have nothing yet."""
+        """Write a formula that shows how many required criteria are still blank."""
         required_columns = {
             code: _RESULT if leaf.rule else _POINTS
             for code, leaf in self.leaves.items()
@@ -223,7 +225,7 @@ class _Drawing:
         return row + 4
 
     def _total(self, row: int) -> None:
-        """Write the total: on the shipped scale the plain sum, on any other what would count."""
+        """Write the total: a plain sum on the built-in scale, else with caps and rescaling."""
         if self.summing.scale == SHIPPED_SCALE:
             self._sum(row, None, {"bold": True})
             return
@@ -235,7 +237,7 @@ class _Drawing:
         self.page.write_formula(row, _POINTS, f"={formula}", look, float(total))
 
     def _sum(self, row: int, above: str | None, look: Mapping[str, object]) -> None:
-        """Write the sum of what stands directly below a heading, or at the top."""
+        """Write the sum of the direct children of the heading `above`; None is the top level."""
         below = [self.rows[c.code] for c in self.criteria if c.parent == above]
         cell_format = self.book.look(num_format=POINTS, **look)
         formula = f"=SUM({cells_in(_POINTS, below)})"
@@ -300,7 +302,7 @@ class _Drawing:
         self._expect(row, _POINTS, code, says, {"validate": "custom", "value": rule})
 
     def _expect(self, row: int, column: int, code: str, says: str, rule: Mapping[str, str]) -> None:
-        """Say what a cell accepts, and refuse all else."""
+        """Add validation to a cell, with `says` as its hint and its error message."""
         title = f"Mục {code}"[:_LONGEST_TITLE]
         hint = {"input_title": title, "input_message": says[:_LONGEST_SAYING]}
         error = {"error_title": title, "error_message": f"Chưa đúng. {says}"[:_LONGEST_SAYING]}
@@ -372,7 +374,7 @@ class _Drawing:
     # The hidden sheet
 
     def _mark(self) -> None:
-        """Write what the form is for."""
+        """Write the season, unit and criteria version to the hidden sheet."""
         criteria = self.form.criteria
         for name, value in (
             ("season", criteria.season), ("cluster", criteria.cluster), ("unit", criteria.unit),
@@ -386,7 +388,7 @@ class _Drawing:
         self.marks.protect()
 
     def _levels(self, code: str, leaf: Leaf, rule: Lookup | PassFail) -> dict[str, str]:
-        """Write the levels that can be chosen, with their points; return their words by key."""
+        """Write a criterion's levels and points to the hidden sheet; return their labels by key."""
         low, high = leaf.span()
         worth = {PASSED: high, FAILED: low}
         if isinstance(rule, Lookup):

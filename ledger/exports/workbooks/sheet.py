@@ -74,7 +74,7 @@ class Tab(NamedTuple):
 
 
 def workbook(sheets: Iterable[Drawn], as_of: CutTold | None = None, foot: str = "") -> bytes:
-    """Return a workbook; its pages say what it was made from: `as_of`, or what `foot` says."""
+    """Return the sheets as XLSX. The page footer is `foot`, or else describes `as_of`."""
     book = Book(as_of, foot)
     for sheet in sheets:
         sheet.draw(book)

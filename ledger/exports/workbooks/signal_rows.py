@@ -1,4 +1,7 @@
-"""The signals of a season as a table: one row for each, the most important first."""
+"""A season's signals as a table: one row for each, the most important first.
+
+A signal is a pattern in the ledger that an inspector should check, not a proven violation.
+"""
 
 from collections.abc import Mapping
 

@@ -17,7 +17,7 @@ _OTHERS = 500
 """The width of digits and of most small letters."""
 _BOLD = 1.07
 _PIXELS_A_CHARACTER, _MARGINS, _INDENT = 7, 5, 9
-"""A column of n characters is so many pixels wide; its margins and an indent take the latter."""
+"""Pixels: per character of a column's width, for its margins, and for a cell's indent."""
 _POINTS_A_PIXEL = 0.75
 
 
