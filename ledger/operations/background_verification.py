@@ -1,8 +1,8 @@
-"""Verify ledgers from time to time while they are served: no read sees a changed read model.
+"""Verify served ledgers periodically, because ordinary reads cannot detect an edited read model.
 
-The work is done by a child process of the lowest priority, one ledger after the other. It stays
-between rounds, since starting it costs about as much as verifying a district's ledger. What it
-finds reaches the service through each ledger's verdict (ADR 21).
+A child process of the lowest priority verifies one ledger after another. It stays alive
+between rounds, since starting it costs about as much as verifying a district's ledger. Its
+findings reach the service through each ledger's verdict file (ADR 21).
 """
 
 import json
@@ -32,10 +32,10 @@ from ledger.settings import Settings
 ROUND_SECONDS = 60.0
 """The least time from the beginning of one round of all ledgers to that of the next."""
 REST_FACTOR = 19
-"""After each ledger, the pause is so many times the work, so all share a twentieth of a core."""
+"""The pause after each ledger, as a multiple of the time it took. This uses 5 % of one core."""
 _LOWEST_PRIORITY = 19
 _FIRST_WARNING, _WARN_EVERY = 2, 10
-"""In failed rounds in a row. One alone is mostly an outage, which the service reports itself."""
+"""Counts of consecutive failures. A single one is usually an outage, which the service reports."""
 
 Ledgers = Callable[[], Iterable[tuple[Settings, str]]]
 """Returns the settings and the owner's address of each ledger that the service has prepared."""

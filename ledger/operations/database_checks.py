@@ -33,7 +33,7 @@ _FOUNDING = (
 
 
 def refuse_many(settings: Settings) -> None:
-    """Refuse the settings of a whole register where one ledger is needed. CannotRun."""
+    """Raise CannotRun if the settings are for many hosted ledgers rather than for one."""
     if settings.ledgers is not None:
         raise CannotRun(
             "đã đặt THIDUA_LEDGERS, nên phải nêu lệnh dành cho sổ nào: «thidua --ledger TÊN …». "
@@ -42,7 +42,7 @@ def refuse_many(settings: Settings) -> None:
 
 
 def refuse_second(settings: Settings, *, must_exist: bool, log_counts: bool) -> None:
-    """Refuse to create an embedded database if the ledger is in another one. CannotRun.
+    """Raise CannotRun if an embedded database would be created although the ledger is elsewhere.
 
     `must_exist`: the ledger must exist already. `log_counts`: a log without its database counts as
     a sign of another one; only a restore may create a database next to a log.
@@ -87,7 +87,7 @@ def refuse_leftover(settings: Settings, owner: str) -> None:
 
 
 def refuse_missing(owner: str) -> None:
-    """Refuse to read a configured database without a ledger; nothing is created. CannotRun."""
+    """Raise CannotRun if the configured database has no ledger; nothing is created."""
     if recorded(owner) is None:
         raise CannotRun(
             both(
@@ -101,9 +101,10 @@ def refuse_missing(owner: str) -> None:
 
 
 def refuse_another(settings: Settings, owner: str) -> None:
-    """Refuse a configured database if the data directory belongs to another ledger. CannotRun.
+    """Raise CannotRun if the database and the data directory belong to different ledgers.
 
-    In that case all promised events have other entries there, beginning with the first.
+    They do if none of the first events in the directory's promises file (the events confirmed to
+    users) has the same hash in the database.
     """
     promises = settings.log_home / "promises"
     if settings.database_url is None or not is_there(promises) or not recorded(owner):

@@ -1,6 +1,7 @@
-"""The last act that the service failed to record: a file beside the promises, for all processes.
+"""Share the last failed command (`act`) between processes, in a file, for the health check.
 
-It is outdated once the promises have grown, so an act that succeeds has nothing to clear.
+The promises file grows with every recorded command. The note stores that file's size, so it
+expires by itself once a command succeeds, and a success has nothing to clear.
 """
 
 import json
@@ -14,14 +15,14 @@ _FILE = "failed-act"
 
 
 def note_failed_act(promises: Path, size: int, says: str = "", seconds: float = 0) -> None:
-    """Note a failure at a size of the promises, and what to say of it for some seconds."""
+    """Note a failure while the promises file has `size`; the message `says` lasts `seconds`."""
     note = json.dumps([size, says, time.time() + seconds]).encode()
-    with suppress(OSError):  # the check of the disk tells
+    with suppress(OSError):  # the disk check reports this
         durable.place(promises.with_name(_FILE), note, over=lambda _: True)
 
 
 def failed_act(promises: Path) -> str | None:
-    """Return what is still said of a failure, maybe nothing; None if the last act succeeded."""
+    """Return the failure's message, empty if it has expired; None if the last command succeeded."""
     with suppress(OSError, ValueError, TypeError):
         size, says, until = json.loads(promises.with_name(_FILE).read_bytes())
         if size == size_of(promises):

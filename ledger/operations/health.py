@@ -1,4 +1,4 @@
-"""Health (tình trạng): can people record, and is it being proven?
+"""Health (tình trạng): can people record commands (acts), and do these reach the signed log?
 
 `LedgerHealth.faults` is the one answer that pages, commands, metrics and incident lines show.
 
@@ -59,7 +59,7 @@ HANGING_SECONDS = 10
 _SILENT = f"không trả lời sau {HANGING_SECONDS} giây"
 _HANGS = f"bị treo, {_SILENT}"
 _UNEXPLAINED_SECONDS = 300
-"""For how long a fault of the program in the last act is told."""
+"""How long a command's failure is reported if no part of the service explains it."""
 _STANDBY_SECONDS = _KNOWN_SECONDS = 2
 
 
@@ -137,10 +137,10 @@ class LedgerHealth:
         }
         """The checks that come after those of disk and database."""
         self.first: Callable[[psycopg.Connection[Any]], str | None] = lambda _: None
-        """Gets the connection first, and may say why the database is of no use."""
+        """A hook that runs before the database checks; it may return a fault to skip them."""
 
     def faults(self) -> Faults:
-        """Return every part with a problem and its cause. What follows from another is left out."""
+        """Return the cause of each failing part, omitting failures caused by another part."""
         faults = self._look()
         if _HANGS in faults.values():  # disk or database may have stopped since they were asked
             faults = self._look()
@@ -155,7 +155,7 @@ class LedgerHealth:
             if self._service and ServicePart.DATABASE not in faults:
                 faults |= _ask_database(self._service, self._in_database)
             self._is_away = ServicePart.DATABASE in faults
-            if self._is_away:  # or the files hang that it was being compared with
+            if self._is_away:  # the real cause may be a hung disk, which this call raises for
                 _on_disk(self._settings)
         except Hanging as hanging:
             return {ServicePart.DISK: str(hanging)}
@@ -214,7 +214,7 @@ class LedgerHealth:
         except PromisesLost as lost:
             return str(lost)
         except OSError:
-            pass  # the check of the promises tells
+            pass  # the check of the promises file reports this
         return None
 
     def _compare(self, connection: psycopg.Connection[Any]) -> None:
@@ -224,7 +224,7 @@ class LedgerHealth:
         return missing_standby(connection) if self._shared is None else None
 
     def _keys(self) -> str | None:
-        """Return which key cannot be read, of those that this machine has needed."""
+        """Return why a signing key that this machine needs cannot be read, or None."""
         settings, keys = self._settings, keyring(self._settings)
         is_hosted = self._shared is not None
         has_log = is_hosted or log_view(settings).policy_text() is not None
@@ -244,7 +244,7 @@ class LedgerHealth:
 
 
 class ServiceHealth(LedgerHealth):
-    """The same for a process that serves the ledger, with the connections and keys that it uses."""
+    """Health as seen by a serving process, checked with its own connections and keys."""
 
     def __init__(
         self,
@@ -356,7 +356,7 @@ class ServiceHealth(LedgerHealth):
         return self._ledger.glancing()
 
     def _in_database(self) -> Faults:
-        """Wait for the pool only if that may help."""
+        """Check through the pool; after a database fault, first try a quick direct connection."""
         if not (cause := self._away() if ServicePart.DATABASE in self._found else None):
             try:
                 self._ledger.journal.head()
@@ -413,7 +413,10 @@ class Hanging(CannotRun):
 
 
 def in_time[T](directory: Path, call: Callable[[], T], key: Hashable | None = None) -> T:
-    """Return the result of a call that uses a directory; `key` as for `within`. Hanging."""
+    """Return the result of a call that uses `directory`. Raises Hanging if it takes too long.
+
+    For `key`, see `within`.
+    """
     try:
         return within(HANGING_SECONDS, key or call, call)
     except TimeoutError:
@@ -423,7 +426,10 @@ def in_time[T](directory: Path, call: Callable[[], T], key: Hashable | None = No
 
 
 def shared_faults(service: Settings, server: str) -> Faults:
-    """Return the faults of what many ledgers share: their directory and their server. Hanging."""
+    """Return the faults of the directory and database server that hosted ledgers share.
+
+    Raises Hanging if the directory does not respond.
+    """
     return _on_disk(service) | _ask_database(server, partial(_of_server, server), key=server)
 
 
@@ -449,7 +455,7 @@ def _ask_database(service: str, ask: Callable[[], Faults], key: Hashable | None 
 
 
 def _on_disk(settings: Settings) -> Faults:
-    """Write in the directories as an act and a checkpoint would. Hanging."""
+    """Test that the data directories are writable and have room. Raises Hanging if one hangs."""
     room = EMBEDDED_ROOM_BYTES if settings.database_url is None else probes.ROOM_BYTES
     rooms = {settings.log_home: probes.ROOM_BYTES} | {settings.data: room}
     for directory, least in ({settings.ledgers: room} if settings.ledgers else rooms).items():
@@ -461,7 +467,10 @@ def _on_disk(settings: Settings) -> Faults:
 
 
 def _rehearse_write(connection: psycopg.Connection[Any], service: str) -> Faults:
-    """Take an act's first step and undo it. It holds up others, so it only follows a failed act."""
+    """Try a command's first write and roll it back; return the faults.
+
+    This blocks other writers, so it runs only after a command has failed.
+    """
     try:
         connection.execute(f"begin; {_SPILLS}; set local lock_timeout = '2s'; {_FIRST_STEP}")
     except psycopg.errors.DiskFull as error:

@@ -69,7 +69,7 @@ def full_disk(data: Path, room: int) -> str | None:
 
 
 def why_promises_closed(promises: Path) -> str | None:
-    """Return why nothing can be appended to the file of promises."""
+    """Return why the promises file (the events confirmed to users) cannot be appended to."""
     try:
         if last_promised(promises):
             os.close(os.open(promises, os.O_WRONLY | os.O_APPEND))
@@ -153,7 +153,7 @@ def why_refused(service: str, error: psycopg.Error) -> str:
 
 
 def database_full(service: str, says: str) -> str:
-    """Return that the server's disk is full, with its own words."""
+    """Return the message for a full database disk, quoting PostgreSQL's error `says`."""
     return f"đĩa của máy chủ PostgreSQL đã đầy ({location(service)}): {says}"
 
 
@@ -167,7 +167,7 @@ def location(service: str) -> str:
 
 
 def why_read_only(connection: psycopg.Connection[Any], service: str) -> str | None:
-    """Return that the server is a standby, if it is one."""
+    """Return a message if the server is a read-only standby, else None."""
     says = f"máy chủ PostgreSQL chỉ cho đọc, chưa ghi được ({location(service)})"
     return says if only_reads(connection) else None
 
@@ -175,7 +175,7 @@ def why_read_only(connection: psycopg.Connection[Any], service: str) -> str | No
 def why_unproven(
     view: LogView | None, since: float, connection: psycopg.Connection[Any]
 ) -> str | None:
-    """Return that events have waited too long for a checkpoint, if the log's files are here.
+    """Return a message if events have waited too long for a checkpoint of the local log.
 
     Time before `since`, the start, does not count: the log may not have run then.
     """

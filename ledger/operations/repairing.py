@@ -1,7 +1,8 @@
-"""Put signed bytes back from a backup, or accept that they are lost (ADR 21).
+"""Repair damaged journal rows from a backup, or accept that they are lost (ADR 21).
 
 This is the only code that writes over rows of the journal. It trusts the backup no more than the
-database: an event, text or file is put back only if it passes the check of reads.
+database: an event, text or file is put back only if it passes the tamper check of reads. A text
+is the erasable part of an event; an entry is an event's signed record.
 
 A missing text is put back only if no event is damaged or missing, because that event could be the
 order that erased it. The unsigned rows of `commands` are put back unchecked; the next verification
@@ -58,7 +59,7 @@ _OUT_OF_SCOPE = """
     delete from pg_temp.stream_keys
      where not exists (select from pg_temp.events where originator_id = stream);
 """
-"""Events beyond the head are for `thidua restore`."""
+"""Discards the backup's rows beyond the ledger's head; only `thidua restore` brings those back."""
 _NEEDLESS_COMMANDS = """
     delete from pg_temp.commands where (person, id) in (select person, id from ledger.commands);
     delete from pg_temp.commands
@@ -113,7 +114,7 @@ class Repair(NamedTuple):
 def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
     """Put back the rows that differ from a backup's, all or none. Later events stay.
 
-    CannotRun: a differing row of the backup is not the signed one. Nothing was changed.
+    Raises CannotRun, and changes nothing, if a differing row of the backup is not the signed one.
     """
     checked_reads = configured_read_check(settings)
     trial = CheckedReads(checked_reads.outside)  # a bad backup must not give the ledger a verdict
@@ -158,8 +159,8 @@ def accept_losses(
 ) -> list[str]:
     """Accept that damaged data has no true copy, and rebuild the read models without it.
 
-    Returns the verifier's findings that are accepted with it. CannotRun: the subjects are not
-    exactly those that are damaged now and not yet accepted.
+    Returns the verifier's findings that are accepted with it. Raises CannotRun unless `subjects`
+    are exactly those that are damaged now and not yet accepted.
     """
     checked_reads = configured_read_check(settings)
     with connect(owner) as connection:
@@ -278,7 +279,7 @@ def _put_back(
 def _expect_better_entries(connection: Connection[Any], trial: CheckedReads) -> None:
     """Check that each entry of the backup is confirmed, and does not displace a confirmed one.
 
-    Both are signed if the backup is of a history that was given up after a restore.
+    Both can be validly signed, if the backup is of a history that was abandoned after a restore.
     """
     outside = trial.outside
     entries = (

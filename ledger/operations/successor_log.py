@@ -1,9 +1,12 @@
-"""After a restore: find out whether the ledger is behind its log, and begin a successor log if so.
+"""After a restore, check whether the ledger is behind its log, and if so begin a successor log.
 
-After a planned move nothing is missing, and the ledger continues in its log. A copy that is behind
-records one act, `SuccessorBegun`, and continues in a log with another name. The new log's directory
-is prepared before the act is recorded and moved to its place afterwards. If a crash comes between,
-the next start moves it.
+The transparency log is a signed Merkle tree of the events. A restored copy that lacks events
+of that tree cannot extend it. Such a copy records `SuccessorBegun` and continues in a log with
+another name (`origin`). After a planned move nothing is missing, and the old log continues.
+Keepers are those who hold the log's checkpoints: signer, witnesses and published files.
+
+The new log's directory is prepared before the event is recorded, and moved into place
+afterwards. After a crash in between, the next start moves it.
 """
 
 import shutil
@@ -93,10 +96,10 @@ def behind(
     *,
     keyless: bool = False,
 ) -> Behind | None:
-    """Return what the ledger lacks compared with its log; None: nothing, and it continues there.
+    """Return what the ledger lacks compared with its log; None if the log can continue.
 
-    `seen_files` are checkpoints of the log that readers have stored. OtherLedger: this is not an
-    older copy but a different ledger. CannotRun: the stored checkpoints cannot be read.
+    `seen_files` are checkpoints that readers have stored. Raises OtherLedger if this is not an
+    older copy but a different ledger, and CannotRun if the checkpoints cannot be read.
     """
     log_keepers = keepers(settings, keys)
     copy = restore_mark(first_log(settings))
@@ -157,10 +160,13 @@ def succeed(  # noqa: PLR0913 — each is a part of the act or its context
 ) -> Receipt:
     """Record that a successor log begins because the ledger is behind its log, and begin it.
 
-    Nothing else can be recorded before. `log` is the new log's public key if a remote signer has
-    it. `lost_key`: lost keys are replaced, and an application key that this copy does not accept
-    announces itself. Refused: the old log can go on, or a reason is missing. NotAllowed.
-    CannotRun: the log is running, or a key or the policy is missing. A refusal leaves no file.
+    Until then nothing else can be recorded. `log` is the new log's public key if a remote signer
+    has it. With `lost_key`, lost keys are replaced, and an application key that this copy does not
+    accept announces itself.
+
+    Raises Refused if the old log can continue or a reason is missing, NotAllowed if `by` may not
+    do this, and CannotRun if the log is running or a key or the policy is missing. A refusal
+    leaves no file behind.
     """
     first = first_log(settings)
     refuse_second_log(settings, where.service)
@@ -245,7 +251,7 @@ def lost_keys(settings: Settings, keys: Keyring) -> set[str]:
 
 
 def replace_lost(keys: Keyring, roles: set[str]) -> None:
-    """Create keys in place of lost ones. KeyUnusable: no public key verifies the old events."""
+    """Create keys in place of lost ones. Raises KeyUnusable if no old public key is left."""
     if roles and not keys.known_apps() and LOG in keys.missing():
         raise KeyUnusable(
             phrase(
@@ -313,7 +319,7 @@ def adopt(
 def follow(settings: Settings, keys: Keyring, origin: str) -> str:
     """Let the signer on this machine sign a successor of its log; return the new public key.
 
-    CannotRun: the name is not that of a successor of this log.
+    Raises CannotRun if `origin` is not the name of a successor of this log.
     """
     first = first_log(settings)
     now = log_directory(settings)
@@ -422,7 +428,7 @@ def _cosigning_time(view: LogView, size: int) -> int | None:
 def _readers_checkpoints(
     log_keepers: Keepers, keys: Keyring, files: Sequence[Path]
 ) -> Iterator[Keeps]:
-    """Yield the checkpoints stored by readers. CannotRun: the log has not signed one of them."""
+    """Yield the checkpoints that readers stored. Raises CannotRun if one is not this log's."""
     for file in files:
         try:
             note = Note.parse(file.read_bytes())

@@ -37,7 +37,7 @@ def lost_database(error: Exception) -> str | None:
 def trouble_of(error: Exception) -> str:
     """Return an error on one line for the operator; the caller masks the secrets of settings.
 
-    Only its kind is told of an unforeseen error, whose text may quote what the ledger holds.
+    For an unexpected error only the type is given, because its text may quote the ledger's data.
     """
     if advice := lost_database(error):
         says = advice

@@ -18,7 +18,7 @@ _CHOSEN = {f"{DEFAULT}bang": "bảng này là", f"{DEFAULT}con-lai": "phần bi�
 
 
 def assumptions(paper: UnderstoodTable, questions: Sequence[FormField]) -> list[str]:
-    """Return the notice on what is recorded though the file does not say it, if anything is."""
+    """Return one notice that lists the defaults used for what the file omits; empty if none."""
     if paper.file.act not in ISSUED or paper.form is None or paper.is_typed:
         return []
     form, choices, notices = paper.form, paper.choices, list[str]()

@@ -25,7 +25,7 @@ _HIGHER = ("ubnd thanh pho", "ubnd tp", "ubnd tinh", "so", "bo", "chinh phu", "t
 
 
 def party_kind(name: str) -> BodyKind | None:
-    """Return what kind of party body a name is; None if it is none.
+    """Return the kind of Party organisation that a name denotes, or None if it denotes none.
 
     >>> [party_kind(name) for name in ("THÀNH ỦY MẪU", "ỦY BAN NHÂN DÂN QUẬN MẪU")]
     [<BodyKind.PARTY_COMMITTEE: 'PARTY_COMMITTEE'>, None]
@@ -56,11 +56,11 @@ def is_of_another(row: RowReading, choices: Choices) -> bool:
     organiser = rules.name_of("DISTRICT")
     registered_names = choices.bodies_of(BodyKind.DISTRICT)
     own_names = [_normalise_body(name) for name in (organiser, *registered_names)]
-    # A province's own paper may be «UBND tỉnh …» in a spelling that the ledger does not have.
+    # If the organiser is itself a province, «UBND tỉnh …» may be its own name in another spelling.
     higher = [kind for kind in _HIGHER if not any(_begins(name, kind) for name in own_names)]
     question = f"có tính là của {(*registered_names, organiser)[0]} không?"
     options = {YES: "có", NO: "không, không dùng để chấm điểm"}
-    if not issuer:  # the symbol of a Sở only suggests one
+    if not issuer:  # a symbol like that of a provincial department (Sở) is only a hint
         if not ("so" in higher and _OF_DEPARTMENT.search(row.text_unless_none("printed"))):
             return False
         fault = row.at("printed", "ký hiệu giống của một Sở")

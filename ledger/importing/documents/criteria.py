@@ -95,7 +95,7 @@ def fill(table: TableReading, choices: Choices, typed_fields: Typed) -> FilledFo
 def _ask_for_lacking(
     table: TableReading, choices: Choices, rows: dict[str, ReadCriterion], form: FilledForm
 ) -> None:
-    """Ask about each column that some rows lack, and put the answer into them."""
+    """Ask once for each column that some rows leave blank, and fill those rows with the answer."""
     ways = {code: name for code, name in names_of(LeafType).items() if code not in OUTSIDE_BASE}
     for column, options in (("type", ways), ("scored_by", choices.scorers)):
         if not (codes := lacking(rows, column)):

@@ -1,4 +1,9 @@
-"""A form prefilled from an uploaded file, with the notes to show before it is submitted."""
+"""A form prefilled from an uploaded file, with the notes to show before it is submitted.
+
+Each command (`act`) that accepts a file registers a `FileKind`, whose `fill` function turns
+the file's table into a `FilledForm`. A paper is a source document that events cite. A place
+is the scope of a command, such as its season, cluster and unit.
+"""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -15,9 +20,9 @@ from ledger.tables.questions import CHOICE
 from ledger.tables.table import TableReading
 
 DEFAULT = f"{CHOICE}san-"
-"""Begins the key of a question that has a default, and so does not hold the file back."""
+"""The key prefix of questions that have a default answer, and so do not block the import."""
 STOPPED = "còn ô không dùng được; hãy sửa ô đó, hoặc chọn lại ở đầu dòng, rồi đọc lại"
-"""Why a card or a table of criteria does not go into its form, and the way on."""
+"""The message for content that an unusable cell keeps out of the form, with the remedy."""
 _WIDTH = 26
 
 
@@ -33,15 +38,15 @@ class FileDifference(NamedTuple):
     act: str = ""
     given: Mapping[str, str] = {}
     correction: str = ""
-    """The address that corrects the ledger's figure, where that may be a slip in typing."""
+    """The URL of the page that corrects the ledger's value, if that value may be a typo."""
 
 
 @dataclass
 class FilledForm:
-    """The fields of a form with the content of a file.
+    """A command's form fields (`typed`) filled from a file, with notes for the preview.
 
-    `read` says what the file has, `doubts` name totals and words that do not match, `sent` is what
-    it has otherwise than the ledger, and `drafted` what it replaces in a draft.
+    `read` summarises the file's content, and `doubts` warns of totals and text that do not
+    match. `sent` lists the differences from the ledger; `drafted`, the draft values replaced.
     """
 
     typed: Typed
@@ -54,36 +59,36 @@ class FilledForm:
     is_known: bool = False
     """Whether the ledger has all of it already, so that nothing is to be recorded."""
     reason_in: Sequence[str] = ()
-    """The fields that take the reason for what is sent otherwise; none if the form asks for it."""
+    """The fields that receive the reason for the `sent` differences; empty if the form asks."""
     reason: str = ""
-    """What that reason is until somebody writes another."""
+    """The default text of that reason."""
     defaults: list[FormField] = field(default_factory=list)
-    """Questions on what the file does not say, each with an answer that stands until changed."""
+    """Questions about what the file omits, each with a default answer."""
     unanswered: list[FormField] = field(default_factory=list)
-    """Those of them that have no such answer, so that a part waits."""
+    """The questions in `defaults` that lack a usable answer, and so block part of the file."""
     offers: Mapping[str, str] = field(default_factory=dict)
     """Check boxes of the form that are offered beside the file: their labels, by their names."""
     asks: Sequence[str] = ()
     """Optional fields of the form that are asked beside the file, because it does not say them."""
     papers: dict[str, str] = field(default_factory=dict)
-    """If each sheet is a paper: the title of the sheet, by the field of its document."""
+    """Maps a document field of the form to the title of the sheet that is that document."""
     links: dict[str, str] = field(default_factory=dict)
-    """Pages on which refused cells are recorded instead: their addresses, by their names.
+    """Maps link text to the URL of a page that can record what this form refuses.
 
-    The name of an act stands for the page on which it is filled in, at the file's place.
+    A command's name in place of a URL means that command's form, in the file's scope.
     """
     waits: bool = False
     """Whether a part is left out for now, so that the file is to be read again."""
     prose: Sequence[str] = ()
-    """The paragraphs around its table, where they bear on what is recorded."""
+    """The paragraphs around the file's table, if they affect what is recorded."""
     leaves_out: bool = False
-    """Whether its author has said of some rows that they do not belong in the ledger."""
+    """Whether some rows are deliberately not recorded; see `leave_out`."""
 
     def cite_as_listing(self, table: TableReading, cited_fields: Sequence[str] = ()) -> None:
-        """Name a table whose rows cite papers of their own, so that its file can be kept.
+        """Cite a list of documents as a document itself, so that its file can be stored.
 
-        One with a column for persons is not, since a kept file cannot be erased. A paper in
-        prose is no list, but itself the file of the papers that are `cited_fields`.
+        A table with a column of personal data is not cited, because a stored file cannot be
+        erased. A prose document is not a list: it is attached to the `cited_fields` instead.
         """
         if any(c.personal and c.name in part.places for c in table.columns for part in table.parts):
             return
@@ -106,7 +111,10 @@ class FilledForm:
         first: str = "",
         hint: str = "",
     ) -> str:
-        """Ask what a table does not say; until answered, `first` or the first option stands."""
+        """Add a question with a default answer to the preview, and return the current answer.
+
+        The default is `first`, or else the first option.
+        """
         answer = dict(table.answers.chosen).get(DEFAULT + key)
         if not answer or (options and answer not in options):
             answer = first or next(iter(options), "")
@@ -122,7 +130,7 @@ class FilledForm:
         self.leaves_out = True
 
     def leave(self, name: str, reason: str) -> None:
-        """Say why a unit is not recorded now, and let the file wait."""
+        """Note why `name` is not recorded yet, and mark the file to be read again."""
         self.doubts.append(f"chưa ghi {name}: {reason}")
         self.waits = True
 
@@ -135,19 +143,19 @@ class FileKind(NamedTuple):
     """What a file of this kind has, such as «điểm tự chấm»."""
     columns: tuple[Column, ...]
     fill: Callable[..., FilledForm]
-    """Takes the table, the choices and the form as it is; if it `is_planned`, also a `plan`."""
+    """Takes the table, the choices and the current form fields; with `is_planned`, a `plan` too."""
     headings: Sequence[str] = ()
-    """Those of its template; by default one for each column."""
+    """The headings of the downloadable template; by default one for each column."""
     known: Callable[[Choices], Iterable[Sequence[Cell]]] = lambda _: ()
-    """The first cells of the rows that the template has already."""
+    """Returns the leading cells of the template's prefilled rows, such as the units' names."""
     template: Callable[[Choices], Tab] | None = None
     """Makes a template whose columns depend on the place."""
     replaces_draft: bool = False
-    """Whether nothing of a shared draft's rows is left once it has filled that."""
+    """Whether the file replaces all the rows of a shared draft."""
     has_layouts: bool = False
     """Whether `fill` knows further layouts, and asks for missing columns itself."""
     is_planned: bool = False
-    """Whether its rows are compared with those that the same paper has entered."""
+    """Whether its rows are compared with earlier imports of the same document; see `plan.py`."""
 
     def to_fill(self, choices: Choices) -> Tab:
         """Return the template, for an office that has no such table yet."""
@@ -159,4 +167,4 @@ class FileKind(NamedTuple):
 
 
 KINDS: dict[str, FileKind] = {}
-"""By act."""
+"""The kinds of importable file, by command name. Each reader module adds its own on import."""

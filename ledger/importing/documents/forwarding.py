@@ -1,4 +1,9 @@
-"""Read from a list of reprimands when and for which month it was forwarded (chuyển văn bản)."""
+"""Read from a list of reprimands when and for which month it was forwarded (chuyển văn bản).
+
+Reprimands are forwarded in monthly batches. The month is taken from the list's title if
+possible. Otherwise it is guessed from the dates, and marked as assumed. A head is the text
+above a table: letterhead, date and title.
+"""
 
 from collections.abc import Sequence
 from datetime import date
@@ -21,7 +26,7 @@ _SPAN = re.compile(r"(?i)\b(?:từ|đến)(?: hết)? tháng|\btháng \d\d? ?(?:
 
 
 def list_heads(sheets: Sheets) -> list[TableHead]:
-    """Return the heads of a file's lists. A reprimand itself says nothing of its forwarding."""
+    """Return the heads of the sheets that are lists. A prose reprimand has no forwarding data."""
     return [paper_head(sheet) for sheet in sheets.visible if not sheet.marks.is_prose]
 
 
@@ -32,9 +37,9 @@ def as_forwarded(
     days: Sequence[date],
     choices: Choices,
 ) -> None:
-    """Fill in the month of a list's papers, mark what it does not state, and read their issuers.
+    """Set the batch's month in the form, and flag the documents that another authority issued.
 
-    `rows` are the first rows of the papers, in the order of the form; `days` are their days.
+    `rows` holds the first row of each document, in form order; `days` holds the issue dates.
     """
     form.typed = [field for field in form.typed if field[0] != "assumed"]
     if not rows:
@@ -65,7 +70,11 @@ def as_forwarded(
 
 
 def month_in_titles(heads: Sequence[TableHead], last: date | None) -> str | None:
-    """Return the one month that titles name; without a year, the last such up to a day."""
+    """Return the month (YYYY-MM) that the titles name; None unless they name exactly one.
+
+    A month without a year gets the year of `last`, or the year before if it would otherwise be
+    more than one month after `last`.
+    """
     text = "\n".join(_NO_TITLE.sub("", line) for head in heads for line in head.lines)
     mentions = set() if _SPAN.search(text) else {*_MONTH.findall(text)}
     months = set[str]()
@@ -93,10 +102,10 @@ def _set_month(form: FilledForm, month: str, reason: str) -> None:
 
 
 def _use_month_of_issue(form: FilledForm, days: Sequence[date], choices: Choices) -> None:
-    """Make it the form of the month in which all documents were issued, if that has no batch yet.
+    """Set the form's month to the documents' month of issue, if that month has no batch yet.
 
-    Otherwise they came too late for it, and go with the batch that the form was opened for.
-    Documents of several months each go into their own, which a blank month says.
+    If it has one, the documents are late and go into the batch that the form was opened for.
+    For documents of several months the field is cleared, which puts each into its own month.
     """
     months = {f"{day:%Y-%m}" for day in days}
     if len(months) > 1:

@@ -1,7 +1,13 @@
-"""The clerk's files that wait to be recorded (tệp chờ ghi): their kinds, owners and order.
+"""The clerk's inbox: uploaded files that wait to be recorded (tệp chờ ghi).
 
-A file is opened once, when it is dropped. Whose it is follows from the names that the ledger has
-when the list is shown.
+The clerk drops files without saying what they are. This module works out each file's kind,
+its owner (unit or cluster) and the order in which to record them. A file is parsed once on
+upload, into a summary called its glance. The owner is matched against the ledger's current
+names each time the inbox is shown.
+
+A letter is a document without a readable table; its form is typed by hand. A bundle is a
+set of self-score files that are read together. A place is a command's scope (season,
+cluster, unit). Rulings are the council's decisions on disputes.
 """
 
 from collections import Counter
@@ -69,7 +75,7 @@ GLANCE = "_glance"
 
 
 class DroppedFile(NamedTuple):
-    """A waiting file. `whose` says its `place` in words; `waits` is what must be recorded first."""
+    """A file in the inbox. `whose` names its owner; `waits` names what must be recorded first."""
 
     id: str
     name: str
@@ -78,17 +84,17 @@ class DroppedFile(NamedTuple):
     whose: str = ""
     waits: str = ""
     is_recorded: bool = False
-    """Its table is recorded; it stays for the `undecided`."""
+    """Whether its table is recorded. It then stays in the inbox only while it has `undecided`."""
     undecided: Sequence[tuple[DisputeRow, str]] = ()
-    """The disagreements without a result on which it may rule, each with its author's name."""
+    """The unresolved disputes that these minutes may decide, each with its author's name."""
     ballots: Sequence[tuple[str, str]] = ()
-    """The awards that lack a ballot which its prose may have, each with its name."""
+    """The code and name of each award whose missing ballot may be in the file's text."""
     is_early: bool = False
-    """Its day lies before its season, which is most often a slip in the year."""
+    """Whether it is dated before its season starts, usually because of a typo in the year."""
 
     @property
     def holds(self) -> str:
-        """Return in Vietnamese what it is taken for; empty if for nothing."""
+        """Return the Vietnamese label of the file's kind; empty if it was not recognised."""
         by_hand = self.glance.by_hand
         is_prose = not self.glance.kind and is_minutes(self.glance.head)
         if is_prose and (by_hand == proposals.ACT or (self.glance.has_rulings and not by_hand)):
@@ -123,7 +129,7 @@ def drop_files(ledger: Ledger, actor: Actor, files: Iterable[tuple[str, bytes]])
         if isinstance(sheets := sheets_or_fault(name, content), str):
             is_paper = not SentFile("", name, content).fault  # a scan can still be attached
             glance = FileGlance(fault=sheets, digest=digest if is_paper else "")
-        else:  # a bundle has distinct names, and one issue of our own form
+        else:  # the files of a bundle have distinct names and come from one issue of our template
             bundle_key = namesakes[name], repr([sheet.rows for sheet in _marks(sheets)])
             with reading_in_time(name):
                 glance = glance_at(sheets, drops.setdefault(bundle_key, new_id()))
@@ -154,7 +160,10 @@ def _dropped_files(ledger: Ledger, actor: Actor) -> list[DroppedFile]:
 
 
 def _is_typed(ledger: Ledger, actor: Actor, table: DroppedFile) -> bool:
-    """Return whether a table was recorded by hand. Clusters number their papers alike."""
+    """Return whether a waiting table was recorded by typing it into a form.
+
+    Different clusters use the same document numbers, so the form's cluster must match too.
+    """
     for form in forms_typed_for(ledger, actor, table.id, table.glance):
         if "cluster" not in form.place or table.glance.typed_as:
             return True
@@ -182,7 +191,7 @@ def letters_cited(ledger: Ledger, form: Form) -> dict[str, OfficeFile]:
 
 
 def letters_miscited(ledger: Ledger, form: Form, files: Sequence[Upload]) -> Iterator[str]:
-    """Yield the fields that hold a dropped letter, though their paper has another number."""
+    """Yield the upload fields whose attached letter has another number than the form cites."""
     dropped_files = files_with(ledger, form.by, GLANCE) if files else ()
     glances = {
         glance.digest: glance
@@ -209,9 +218,9 @@ def paragraphs(file: OfficeFile) -> list[str]:
 
 
 def needs_confirming(ledger: Ledger, actor: Actor, letter: DroppedFile) -> bool:
-    """Return whether a letter that seems to blame one unit is to be read as a list.
+    """Return whether a letter that seems to reprimand one unit must be previewed as a list.
 
-    It is if it may mean other units too, or if the ledger has a reprimand of its number.
+    It must if it may concern other units too, or if a reprimand with its number is recorded.
     """
     season = letter.place.get("season")
     file = office_file(ledger, letter.id, actor)
@@ -238,9 +247,10 @@ def _is_forwarded(ledger: Ledger, season: str, citation: str) -> bool:
 def other_units_named(
     ledger: Ledger, form: Form, files: Sequence[Upload], events: Sequence[AnyRecorded]
 ) -> Iterator[str]:
-    """Yield a notice for each attached file, not read as a table, that names other units.
+    """Yield a warning for each attached letter that names units which the events do not concern.
 
-    A paper of a known kind often names further ones; it is told only if it lacks one of the act's.
+    A document of a recognised kind often names extra units, so it gets a warning only if it
+    also fails to name one of the events' units.
     """
     dropped_files = files_with(ledger, form.by, GLANCE) if files and "season" in form.place else ()
     for id_, name, glance_text, _ in dropped_files:
@@ -275,7 +285,7 @@ def days_before_season(ledger: Ledger, form: Form, events: Sequence[AnyRecorded]
 
 
 def waiting_files(ledger: Ledger, actor: Actor) -> list[list[DroppedFile]]:
-    """Return the waiting files, grouped by recording, in the order in which to record them."""
+    """Return the inbox as groups of files to record together, in the order to record them."""
     return placed_files(ledger, actor, files) if (files := _dropped_files(ledger, actor)) else []
 
 
@@ -317,9 +327,9 @@ def placed_files(
 
 
 def _turn(file: DroppedFile) -> tuple[int, date, bool]:
-    """Return a file's `turn`; dated ratings and verifications go by day among the minutes.
+    """Return a file's sort key. Dated ratings and verifications sort by date among the minutes.
 
-    A meeting nominates by the ratings that it has, and a complaint may follow a verification.
+    A meeting's nominations depend on earlier ratings, and a complaint may follow a verification.
     """
     glance = file.glance
     is_among = (glance.kind or glance.by_hand) in {ratings.OF_UNITS, ratings.ACT, VERIFY}
@@ -327,7 +337,10 @@ def _turn(file: DroppedFile) -> tuple[int, date, bool]:
 
 
 def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFile:
-    """Add the ballots that minutes may hold; make a decision wait for a proposal."""
+    """Return the file with its award prerequisites noted.
+
+    Minutes get the ballots that they may contain. A decision is blocked until a proposal exists.
+    """
     act, head = file.glance.by_hand, file.glance.head
     proposes = proposals.ACT in {act, file.glance.kind}
     if proposes and is_minutes(head) and "phiếu" in " ".join(head.lines).lower():
@@ -340,7 +353,7 @@ def _before_awards(ledger: Ledger, season: str, file: DroppedFile) -> DroppedFil
 
 
 def _season_by_day(glance: FileGlance, seasons: Mapping[str, Season], running: str) -> str:
-    """Return the open season in which a letter was written, if that was before the running one."""
+    """Return the `running` season or, for a letter dated before it, the open season of its date."""
     day = date.max if glance.kind else glance.day or date.max
     begun_seasons = {
         code: season
@@ -416,14 +429,14 @@ def read_with(ledger: Ledger, file: OfficeFile) -> list[OfficeFile]:
 
 
 def tell_waiting(ledger: Ledger, file: OfficeFile, answers: Mapping[str, str]) -> None:
-    """Add answers to the other waiting files of a file's author."""
+    """Copy answers to the other waiting files of the user who uploaded `file`."""
     for waiting in _dropped_files(ledger, file.by) if answers else ():
         if waiting.id != file.id and (other := office_file(ledger, waiting.id, file.by)):
             explain(ledger, other, {**other.answers, **answers}, other.meanings)
 
 
 def as_one_file(files: Sequence[OfficeFile]) -> Sheets:
-    """Return the sheets of some files; of several, each sheet has its file's name in brackets."""
+    """Merge files into one workbook. With several files, sheet names get the file's name added."""
     workbooks = [open_sheets(file.name, file.content, most_rows=MOST_ROWS_SHOWN) for file in files]
     if len(workbooks) == 1:
         return workbooks[0]
@@ -438,7 +451,7 @@ def as_one_file(files: Sequence[OfficeFile]) -> Sheets:
 
 
 def _marks(sheets: Sheets) -> list[Sheet]:
-    """Return the hidden sheet of our own form, without the row that names its unit."""
+    """Return the hidden metadata sheet of our own template, without the row that names the unit."""
     mark_sheets = (sheet for sheet in sheets.sheets if sheet.name == MARKS)
     return [
         replace(sheet, rows=[r for r in sheet.rows if "unit" not in (r.cells or ())[:1]])

@@ -23,11 +23,11 @@ _NUMBERED = re.compile(
 )
 _ASKS = re.compile(r"\b(?:de nghi|kien nghi|kinh mong)\b")
 _QUOTED = 700
-"""The most letters of a paper that go into a field; they travel in the form's address."""
+"""The maximum length of a quotation in a field, limited because it is passed in the form's URL."""
 
 
 def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[str, str]:
-    """Return the units, criteria and kinds that a paper names, as fields of its act's form."""
+    """Return form fields for the command `act`, from the units, criteria and kinds in the text."""
     sentences = [sentence for line in lines for sentence in re.split(r"(?<=[.;])\s+", line)]
     if act == DISAGREEMENT:
         criterion = _criterion(" ".join(lines), choices.leaves)
@@ -49,7 +49,11 @@ def suggested_fields(act: str, lines: Sequence[str], choices: Choices) -> dict[s
 
 
 def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) -> dict[str, str]:
-    """Return the fields that take a disputed line to the total that a ruling states."""
+    """Return the points for disputed criterion `code` that give the total stated in a ruling.
+
+    The result is form fields. It is empty unless the ruling states exactly one new total, and
+    that criterion alone can reach it.
+    """
     card = choices.card_with_groups(unit)
     names = choices.named_in_season(unit)
     totals = {total for _, total in totals_in_prose(ruling, names)}
@@ -69,7 +73,7 @@ def ruled_points(ruling: Sequence[str], unit: str, code: str, choices: Choices) 
 
 
 def quote_paragraphs(lines: Sequence[str]) -> str:
-    """Return paragraphs as the text of a field, without their numbers; a cut is marked."""
+    """Join paragraphs into one field value, without list markers and truncated to `_QUOTED`."""
     bare = (re.sub(r"^(?:\d{1,2}[.)]|[-+]) ", "", line).replace("./.", ".") for line in lines)
     return shorten(" ".join(bare), _QUOTED, placeholder=" …")
 
@@ -98,7 +102,10 @@ def _criterion(text: str, leaves: Mapping[str, Leaf]) -> str:
 
 
 def _changes(sentences: Sequence[str], choices: Choices) -> Iterator[dict[str, str]]:
-    """Yield the lines that a verification changes. Only a tariff that it repeats gives points."""
+    """Yield a form row for each score change that a verification report describes.
+
+    Points are suggested only if the sentence repeats the standard deduction for a reprimand.
+    """
     for sentence in sentences:
         says = plain(sentence)
         if not re.search(r"(?<!khong )(?<!chua )\b(?:tru|giam|cong|tang|nang)\b", says):

@@ -1,8 +1,9 @@
-"""Detect when a dropped letter (công văn, tờ trình), which is typed by hand, is recorded.
+"""Detect that a letter in the inbox (công văn, tờ trình) has been recorded by hand.
 
-The clerk may reach the command's form from the list of work as well as from the file, so a letter
-is recognised by the document that the recorded events cite. The same holds for a table that the
-clerk typed instead of letting the ledger read it.
+A letter is an uploaded document without a readable table, so the clerk types its form. The
+clerk may open that form from the to-do list rather than from the file, so a letter is matched
+by the document (`paper`) that the recorded events cite. The same holds for a table that the
+clerk typed instead of importing it.
 """
 
 from collections import Counter
@@ -34,14 +35,15 @@ _ALSO_TYPED_AS = {
     reviews.ACT: ("cluster.complete-reviews", "cluster.agree-scores", "cluster.hold-preparatory"),
     ratings.OF_UNITS: (ratings.ACT, "grade.decide-all"),  # grades look like ratings
 }
-"""The further acts that record all of a kind of table."""
+"""For a kind of table, the other commands whose forms can record the whole table."""
 
 
 def recorded_letters(ledger: Ledger, actor: Actor, files: Mapping[str, FileGlance]) -> set[str]:
-    """Return the ids of the letters among some files that were recorded since they were dropped.
+    """Return the ids of the letters in `files` that were recorded after their upload.
 
-    One without a number is known by its day, unless another of its kind has the same day. One of
-    no known kind is recorded once any act has it as its file.
+    A letter is matched by its number. Without a number it is matched by its date, unless another
+    letter of its kind has that date. A letter of unknown kind also counts as recorded once any
+    command has attached it.
     """
     letters = {id_: glance for id_, glance in files.items() if not (glance.kind or glance.fault)}
     same_day_counts = Counter((glance.by_hand, glance.day) for glance in letters.values())
@@ -71,10 +73,10 @@ def recorded_letters(ledger: Ledger, actor: Actor, files: Mapping[str, FileGlanc
 
 
 def forms_typed_for(ledger: Ledger, actor: Actor, id_: str, table: FileGlance) -> Iterator[Form]:
-    """Yield the forms that were filled in by hand and recorded with a waiting table's paper.
+    """Yield the recorded, hand-typed forms that cite or attach the waiting file `id_`.
 
-    Only a form for the whole table counts. Other acts may cite the paper, or take one figure from
-    it, while its table still waits.
+    Only a form for the whole table counts. Other commands may cite the document, or use one
+    value from it, while its table is still unrecorded.
     """
     kinds = {table.kind, *_ALSO_TYPED_AS.get(table.kind, ())} & ACTIONS.keys()
     acts = [*kinds, *([ONE, "scorecard.enter"] if table.bundle else ()), table.typed_as]
@@ -94,7 +96,10 @@ def forms_typed_for(ledger: Ledger, actor: Actor, id_: str, table: FileGlance) -
 
 
 def _may_be_read(ledger: Ledger, form: Form, table: str) -> bool:
-    """Return whether a file filled a form, or the table has gone on to a later form since."""
+    """Return whether a form may be a file import rather than a hand-typed copy of `table`.
+
+    True if a file filled the form, or if the file `table` has filled a later form.
+    """
     if any(file.content for file in files_in(ledger, form.id, (FORM, PLANNED))):
         return True
     file = office_file(ledger, table, form.by)
@@ -104,9 +109,10 @@ def _may_be_read(ledger: Ledger, form: Form, table: str) -> bool:
 
 
 def is_cited(letter: FileGlance, citation: str, act: str) -> bool:
-    """Return whether a typed line names a letter: by its number, or else by its kind and day.
+    """Return whether a typed citation refers to a letter: by number, or else by kind and date.
 
-    Bodies share numbers, so a number without a day counts only in the letter's own kind of act.
+    Different issuers use the same numbers, so a citation without a date matches only if the
+    command `act` records this kind of letter.
     """
     heading, day = letter.head.paper or letter.head.title, printed_day(citation)
     is_its_act = letter.by_hand and ACTIONS[letter.by_hand].records == ACTIONS[act].records
@@ -118,9 +124,10 @@ def is_cited(letter: FileGlance, citation: str, act: str) -> bool:
 
 
 def disagreement_begun(ledger: Ledger, place: Mapping[str, str]) -> str:
-    """Return the one open disagreement of a letter's unit that names no figure, as from minutes.
+    """Return the id of the unit's only open dispute, if it claims no points yet; else empty.
 
-    The letter is then the unit's position on it, and no second disagreement.
+    Such a dispute typically comes from minutes. The unit's letter then states its position in
+    that dispute, and does not open a second one.
     """
     rows = disputes(ledger, place["season"]).disputes if place.get("unit") else ()
     open_rows = [r for r in rows if r.is_unresolved and r.raised_by == place["unit"]]

@@ -1,6 +1,7 @@
-"""Detect concurrent recordings of one document: the later must see the earlier's events.
+"""Detect concurrent imports of one document, so that the later one sees the earlier's events.
 
-A plan is made outside the transaction. The transaction then checks that nothing it read has grown.
+A plan (the comparison of a file with the ledger) is computed outside the transaction. The
+transaction then checks that the streams it read have no new events.
 """
 
 from collections.abc import Iterable
@@ -14,13 +15,14 @@ from ledger.kernel.events import AnyRecorded
 PLAN = "_plan"
 """The key, in a file's answers, of the `plan_mark` with which it last filled a form."""
 PLANNED_AT = "_planned_at"
-"""The key of a position that is not later than that plan."""
+"""The key, in a file's answers, of a log position taken no later than that plan was computed."""
 
 
 def planned_at(position: int, events: Iterable[AnyRecorded]) -> PlanBasis:
-    """Return where another recording of the same paper would put such events.
+    """Return `position` and the stream prefixes to which a concurrent import would append.
 
-    It may give a batch or a meeting another code, so their siblings count. A card has only one.
+    That import may give a batch or a meeting another code, so sibling streams are included.
+    A scorecard's stream is fixed, so it is listed alone.
     """
     streams = {event.stream for event in events}
     prefixes = {s if Scorecard.owns(s) else f"{s.rpartition('/')[0] or s}/" for s in streams}
@@ -28,6 +30,6 @@ def planned_at(position: int, events: Iterable[AnyRecorded]) -> PlanBasis:
 
 
 def plan_mark(plan: FilePlan) -> str:
-    """Return a digest of which rows of a file the ledger has, and which it has otherwise."""
+    """Return a digest of which rows the plan found unchanged, added, changed and gone."""
     rows = [sorted(keys) for keys in (plan.same, plan.added, plan.changed, plan.gone)]
     return sha256(repr(rows).encode()).hexdigest()[:16]

@@ -1,17 +1,17 @@
-"""Compare a re-uploaded file with what its document has recorded (so với lần đã ghi).
+"""Compare a re-uploaded file with what was recorded from its document (so với lần đã ghi).
 
-A row is the same, added, changed or gone; or it says what a correction has since replaced. Only
-added rows go into the command's form unasked. The page and the command line show this plan, and
-carry out its steps. The package `resent` defines what a row is in each kind of file.
+People fix a typo by correcting the file and sending it again. So a document (`paper`) is
+identified by its issuer, number, symbol and year, never by the file's hash. An entry is the
+events that one command recorded from it. The package `resent` defines a row for each kind.
 
-People fix a typo by correcting the file and sending it again. So a document is identified by its
-issuer, number, symbol and year, never by the file's hash. The user says whether changed rows are a
-correction, another document, or a further part of the same one. An entry loses a row only if it
-shares another row with the file, so that an annex removes nothing. As a result, a corrected
-decision with a single row cannot be told from an annex: the old row stays, and is reported.
+The plan classifies each row as same, added, changed, gone (missing from the file) or replaced
+(it repeats a value that was corrected since). Only added rows go into the form unasked. For
+changes, the user says whether the file is a correction, another document, or a further part.
+An entry loses a row only if it shares another row with the file, so that an annex removes
+nothing. A corrected one-row decision thus looks like an annex: the old row stays and is shown.
 
-The plan is checked again under the append lock. Correcting several entries takes several
-transactions; after an interruption, a second run plans what is left.
+The page and the command line show the plan and run its steps. It is checked again under the
+append lock. Each corrected entry takes a transaction; a second run plans what is left.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -59,28 +59,28 @@ ANSWERS = {
 PAPER = "văn bản"
 """The label of a row's document."""
 HEAD = ""
-"""Begins the key of the row that stands for an entry's heading."""
+"""The first key part of the pseudo-row for an entry's heading (document, date and author)."""
 _TO_DROP = "; ghi nhầm thì bỏ bằng «Sửa sai» ở trang của việc đó"
 _THERE, _ABSENT, _NAMED = "có", "không có", 10
 
 
 class PlannedAct(NamedTuple):
-    """An act that a file needs before its own form: a correction, or a revision."""
+    """A correction or revision command that must run before the file's own form is submitted."""
 
     act: str
     place: Mapping[str, str]
     typed: Typed
     papers: Sequence[str] = ()
-    """The fields of the documents that take the file as their copy."""
+    """The document fields to which the uploaded file is attached."""
     has_signed_copy: bool = False
     """Whether these have a signed copy already, which only another signed copy replaces."""
 
 
 class FilePlan:
-    """How a file differs from its paper's entries, and what its author has said about that."""
+    """How a file differs from its document's entries, and how the user chose to resolve that."""
 
     def __init__(self, ledger: Ledger, file: OfficeFile, stated_fields: Mapping[str, str]) -> None:
-        """Take the fields that the file's heading and its author's answers fill."""
+        """Start an empty plan. `stated_fields` come from the heading and the user's answers."""
         self.ledger, self.by, self.place, self.stated = ledger, file.by, file.place, stated_fields
         self.paper = _paper_in(stated_fields)
         self.day = typed_day(stated_fields.get(DAY, "")) or (
@@ -90,9 +90,9 @@ class FilePlan:
         self.same, self.added, self.changed = set[Key](), set[Key](), set[Key]()
         self.gone, self.replaced = set[Key](), set[Key]()
         self.apart = set[Key]()
-        """The entered rows whose entry shares none with the file, and so may be an annex."""
+        """The recorded rows of entries that share no row with the file, and may be annexes."""
         self._is_doubtful = False
-        """Whether a reason alone does not say what is meant."""
+        """Whether the user must choose an answer, because giving only a reason is ambiguous."""
         self.options: list[str] = []
         self.labels = {**ANSWERS}
         """What each answer is called for this kind of file."""
@@ -101,9 +101,9 @@ class FilePlan:
         self.notes: list[str] = []
         self.acts: list[PlannedAct] = []
         self.goes_on = False
-        """Whether the file may have more to record once these are."""
+        """Whether the file may have more to record after `acts` have run."""
         self.is_unfinished = False
-        """Whether an earlier recording of this very file may have left rows that belong in it."""
+        """Whether an earlier import of this same file may have left some rows unrecorded."""
 
     def compare(  # noqa: PLR0913 — each tells what a kind of file may be
         self,
@@ -120,14 +120,17 @@ class FilePlan:
         was_corrected: bool = False,
         has_grown: bool = False,
     ) -> None:
-        """Sort a file's rows by those that stand, and by the `former` ones, which are void.
+        """Classify the file's `rows` against the valid `entered_rows` and voided `former` ones.
 
-        The entered rows that it lacks are gone if they `may_go`; `omitted` ones are only named.
-        `barred` says what to do instead, if some rows cannot be corrected from a file. Unless
-        `may_be_new` tells, a file that differs may be another paper if its number leaves a doubt.
+        Also set the answers on offer and the differences to show; `name` labels a row.
+        A recorded row that the file lacks is gone if it is in `may_go`; if it is only in
+        `omitted`, it gets a note. `barred` returns advice if some rows cannot be corrected from
+        a file. `may_be_part` and `may_be_new` offer those answers; by default `NEW` is offered
+        unless number and date prove that the document is the same.
 
-        A file of which nothing stands is new, unless its entry `was_corrected` into other rows.
-        If it `has_grown` since, its author says whether the void rows come back.
+        Without valid rows, `former` is ignored and the file counts as new, unless its entry
+        `was_corrected` into other rows or the file `has_grown` since. The user then says
+        whether the voided rows come back.
         """
         result = compare(
             rows, entered_rows, former if entered_rows or was_corrected or has_grown else ()
@@ -178,17 +181,17 @@ class FilePlan:
     def _doubts(
         self, rows: Collection[Key], entered_keys: Collection[Key], renumbered_keys: set[Key]
     ) -> Iterator[object]:
-        """Yield something true for each sign that a correction may not be what is meant."""
+        """Yield one value per sign that the user may not mean a correction; truthy if present."""
         yield self.replaced  # an older file, or one that goes back to an earlier value
         yield self.gone & self.apart
-        # An annex.
+        # Only the heading is shared, so the file may be an annex.
         yield self.gone and all(key[0] == HEAD for key in {*rows}.intersection(entered_keys))
         yield SEVERAL in self.stated and (renumbered_keys or self.gone)
         is_other = any(key[0] == HEAD for key in renumbered_keys)
         yield is_other and (self.changed - renumbered_keys or self.gone)
 
     def _take_answer(self, entered_keys: Collection[Key]) -> None:
-        """Take the answer, if it is among the options. A reason alone asks for a correction."""
+        """Apply the user's answer if it is on offer. A reason with no answer means `CORRECT`."""
         if (answer := self.stated.get(ANSWER, "")) in self.options:
             self.answer = answer
         elif self.reason and CORRECT in self.options and (answer == AGAIN or not self._is_doubtful):
@@ -207,7 +210,7 @@ class FilePlan:
 
     @property
     def dropped(self) -> set[Key]:
-        """Return the gone rows that a correction takes back."""
+        """Return the rows missing from the file that the chosen correction will void."""
         return self.gone if self.answer in {CORRECT, AGAIN} else set()
 
     @property
@@ -230,7 +233,7 @@ class FilePlan:
 
     @property
     def questions(self) -> list[FormField]:
-        """Return the fields in which its author says what the differences are."""
+        """Return the form fields that ask why the file differs: the answer, then the reason."""
         if not self.options:
             return []
         options = (ChoiceGroup("", {answer: self.labels[answer] for answer in self.options}),)

@@ -1,4 +1,8 @@
-"""Fill in a ballot, proposals or decisions on awards from the list in their paper."""
+"""Prefill the forms for an award ballot, proposals or decisions from a document's list.
+
+The council votes on each award (`level`), the awards are proposed, and a decision grants them.
+Rows that the ledger already has are left out of the form.
+"""
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
@@ -98,7 +102,7 @@ def _not_proposed(table: TableReading, units: Mapping[str, str]) -> Iterator[tup
 def fill(
     table: TableReading, choices: Choices, typed_fields: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
-    """Return the form of many proposals with the units in a file, without those known already."""
+    """Fill the bulk proposal form from a file, skipping the proposals already recorded."""
     content, file_rows = _read_proposals(table, choices)
     names, proposed_levels = (
         choices.named_in_season(*choices.names("unit")),
@@ -144,7 +148,7 @@ def fill(
 
 
 def fill_ballot(table: TableReading, choices: Choices, typed_fields: Typed) -> FilledForm:
-    """Return the form of the council's ballot on one award; a file with more waits for the next."""
+    """Fill the ballot form for the first unrecorded award; other awards need another pass."""
     content, file_rows = _read_proposals(table, choices)
     new = [
         entry
@@ -183,7 +187,7 @@ def fill_ballot(table: TableReading, choices: Choices, typed_fields: Typed) -> F
 def fill_decision(
     table: TableReading, choices: Choices, typed_fields: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
-    """Return the form of many decisions, in which the year's awards in a file are granted."""
+    """Fill the bulk decision form so that it grants the file's yearly awards."""
     form = FilledForm(typed_fields)
     early = partial(is_early, plan.ledger.state(Season, choices.season) if plan else None)
     day = plan.day if plan and early(plan.day) else None
@@ -234,7 +238,7 @@ def fill_decision(
 def _in_place_of_proposed(
     new: list[Proposal], file_rows: list[Proposal], choices: Choices
 ) -> Iterator[str]:
-    """Yield the awards that go to a unit without a proposal, while a proposed unit is left out."""
+    """Yield a warning for each award that goes to an unproposed unit and omits a proposed one."""
     levels_by_unit, names = choices.proposed_levels, choices.named_in_season(*choices.names("unit"))
     waiting = levels_by_unit.keys() - {entry.unit for entry in file_rows}
     for level, award in choices.names("award").items():

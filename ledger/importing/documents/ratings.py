@@ -1,8 +1,8 @@
-"""Fill in the ratings of party organisations (xếp loại tổ chức đảng) from the office's list.
+"""Prefill the ratings of Party organisations (xếp loại tổ chức đảng) from an office's list.
 
-Many lists have a column for each level, with a mark in one of them; others have each level as a
-heading above its organisations. Some have two blocks of columns,
-the organisation's own rating and the superior's: a person then says which is to be recorded.
+A list gives the rating level in words, by a mark in one of several level columns, or by a
+heading above a group of organisations. A block is the column or columns of one rating. Some
+lists have two blocks, the self-rating and the superior's: the user says which to record.
 """
 
 from collections import Counter
@@ -86,7 +86,7 @@ def fill(
     by: str = "organisation",
     plan: FilePlan | None = None,
 ) -> FilledForm:
-    """Return the form of many ratings with the levels in a file; its rows are `by` unit or not."""
+    """Fill the bulk rating form from a file. `by` is what a row names: "organisation" or "unit"."""
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
     table.name_ignored()
     names = choices.names(by)
@@ -154,7 +154,7 @@ def fill(
 
 
 def _with_one_block(table: TableReading, part: SheetLayout) -> SheetLayout | None:
-    """Return a table with only the columns of the rating that counts; None while that is asked."""
+    """Return the layout reduced to the block to record; None if the user has chosen none."""
     header, blocks = part.header, {letters(min(b.values())): b for b in _blocks(part)}
     candidates = {key: _label(part, block) for key, block in blocks.items()}
     choice = next(iter(blocks), None)
@@ -176,7 +176,7 @@ def _with_one_block(table: TableReading, part: SheetLayout) -> SheetLayout | Non
 
 
 def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
-    """Yield the places of each rating: columns of marks side by side, or a column of levels."""
+    """Yield each block as column indexes by name: adjacent mark columns, or one column of words."""
     header, marks = part.header, dict[str, int]()
     level_columns = _level_columns(header)
     names = column_of(part.sheet, header, header.places["organisation"])
@@ -218,10 +218,11 @@ def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
 def _read_levels(
     table: TableReading, choices: Choices, row_kind: str
 ) -> tuple[dict[str, PartyLevel], dict[str, str]]:
-    """Return the level of each organisation or unit in a file; other rows are checks, or left out.
+    """Return the level of each organisation or unit in a file, and the names of new organisations.
 
     If `row_kind` is "unit", an organisation's name stands for the units that it covers. The second
-    result has the file's names of the organisations that the ledger lacks, by unit.
+    result maps a unit to the file's name for its organisation, if the ledger lacks one.
+    Total rows are checked against the counts; rows without a level are left out.
     """
     names = choices.names(row_kind)
     bodies = choices.names("body").values()
@@ -364,7 +365,7 @@ def _level_named(text: str) -> PartyLevel | None:
 
 
 def _check_totals(row: RowReading, counts: Mapping[str, int]) -> None:
-    """Remark on each printed count of a level that is not that of the rows."""
+    """Add a remark for each level whose count in a total row differs from the rows counted."""
     printed_counts = {level: figure(row.text(level)) for level in PARTY_LEVELS}
     if not any(printed_counts.values()):
         row.table.leave_out(row, "không ghi mức xếp loại")

@@ -1,4 +1,10 @@
-"""Recognise the kind of a file (nhận dạng tệp) by headings and title, without the ledger."""
+"""Recognise the kind of a file (nhận dạng tệp) by headings and title, without the ledger.
+
+A kind is the name of the command (`act`) that imports the file's table. `ONE` and `MANY` are
+the self-scores of one unit and of several. A letter has no table to import, and so no kind;
+`by_hand` names the command whose form the clerk types for it. The result is a `FileGlance`,
+a small summary that the inbox stores with the file.
+"""
 
 import json
 from collections.abc import Sequence
@@ -69,7 +75,7 @@ LETTERS = {
         ),
     ),
 }
-"""Papers that have no table to read, by act: what they are, and the words that tell so."""
+"""For each command typed by hand from a letter: the letter's label and the regex that finds it."""
 _OF_PROSE: dict[Listed, str] = {
     "units": UNITS, "ratings": ratings.OF_UNITS, "awards": proposals.DECISION,
     "proposals": proposals.ACT, "reprimands": reprimands.ACT,
@@ -80,11 +86,11 @@ _POINTS = re.compile(r"(?i)\d ?điểm\b")
 _OF_PARTY = re.compile(r"\b(?:chi bo|dang bo|dang uy|co so dang|to chuc dang)\b")
 _LETTERHEAD_CELLS = 2
 _TEXTS, _LETTERS = 60, 300
-"""How much of a file is kept to find names in."""
+"""How many texts of a file, and how many characters of each, are stored for matching names."""
 
 
 class FileGlance(NamedTuple):
-    """What is kept of a file, so that a list can say what it is without opening it."""
+    """A stored summary of a file, so that the inbox can describe it without parsing it again."""
 
     kind: str = ""
     head: TableHead = TableHead((), "", (), None, "", "")
@@ -94,7 +100,7 @@ class FileGlance(NamedTuple):
     """The same in all files that are read together; empty if it is read alone."""
     fault: str = ""
     chosen: dict[str, str] | None = None
-    """Its place, once the clerk has said what it is."""
+    """The scope (season, cluster, unit) that the clerk chose for the file, if any."""
     digest: str = ""
     has_rulings: bool = False
     """Whether it is the council's minutes, and speaks of disagreements."""
@@ -116,9 +122,9 @@ class FileGlance(NamedTuple):
 
     @property
     def turn(self) -> tuple[int, date, bool]:
-        """Return its place in the order of recording; a letter has that of its act.
+        """Return the sort key for the order of recording: by command, then by date.
 
-        Papers of a kind go by their days. A disagreement follows the reviews of its day and before.
+        A dispute sorts after the reviews dated on or before its own date.
         """
         act = self.kind or self.by_hand or (proposals.BALLOT if self.has_rulings else "")
         step = (REGULATION, *ORDER, "").index(reviews.ACT if act == DISAGREEMENT else act)
@@ -129,12 +135,12 @@ class FileGlance(NamedTuple):
 
     @property
     def written(self) -> str:
-        """Return it as JSON."""
+        """Return the summary serialised as JSON."""
         return json.dumps(self._asdict() | {"head": self.head._asdict()}, default=str)
 
     @classmethod
     def of(cls, text: str) -> Self:
-        """Return it from JSON."""
+        """Parse the JSON that `written` produced."""
         fields = json.loads(text)
         head = fields.pop("head")
         head["day"] = head["day"] and date.fromisoformat(head["day"])
@@ -142,7 +148,7 @@ class FileGlance(NamedTuple):
 
 
 def glance_at(sheets: Sheets, drop: str) -> FileGlance:
-    """Return what a file seems to be; the self-score forms of one `drop` get the same bundle."""
+    """Recognise and summarise a file. A single unit's self-score form gets `drop` as its bundle."""
     unread = []
     for sheet in sheets.visible:
         head = paper_head(sheet)
@@ -184,7 +190,7 @@ def _guess_kind(sheet: Sheet, head: TableHead, file: str) -> str:
         is_prose = is_letter or by_hand == REGULATION
         if by_hand == verifications.ACT or (is_prose and kind in {reviews.ACT, MANY}):
             kind = ""
-        elif sheet.marks.is_prose and kind != reviews.ACT:  # whose table is typed beside it
+        elif sheet.marks.is_prose and kind != reviews.ACT:  # the user types the missing table
             kind = reviews.ACT if not by_hand and _is_of_cluster_meeting(head) else ""
     elif verifications.is_verification(sheet, head, is_review=kind == reviews.ACT):
         kind = verifications.ACT
@@ -194,9 +200,9 @@ def _guess_kind(sheet: Sheet, head: TableHead, file: str) -> str:
 
 
 def _is_of_grades(sheet: Sheet) -> bool:
-    """Return whether a sheet grades units in emulation, whose levels are named as the party's are.
+    """Return whether a sheet lists emulation grades, which have the same names as Party ratings.
 
-    The citations and the recipients of such a decision may name the party's committee.
+    Legal citations and recipients are ignored, because they may name the Party committee anyway.
     """
     rows = (" ".join(map(words, row.cells or ())).strip() for row in sheet.rows[:_TEXTS])
     texts = map(plain, without_closing([*rows]))
@@ -225,7 +231,7 @@ def _is_of_cluster_meeting(head: TableHead) -> bool:
 
 
 def _step_to_award(sheet: Sheet, head: TableHead) -> str:
-    """Return the act of the council's minutes, a Tờ trình or a decision that lists its units."""
+    """Return the ballot, proposal or decision command for a sheet that lists awards; else empty."""
     act = FileGlance(head=head).by_hand
     is_councils = plain(head.issuer).startswith("hoi dong") and head.paper.startswith("Biên bản")
     if is_councils and not act and any(plain(line).endswith("de nghi") for line in head.lines):

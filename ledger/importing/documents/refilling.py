@@ -9,13 +9,13 @@ _ROW = re.compile(r"\w+\.\d+\.")
 
 
 def rows_changed(before: Typed, after: Typed) -> str:
-    """Return as JSON each row, and each other field, that differs: as it was and as it is."""
+    """Return JSON that maps each changed row or single field to its values before and after."""
     old, new = _rows(before), _rows(after)
     return json.dumps({r: (old.get(r, []), new[r]) for r in new if old.get(r) != new[r]})
 
 
 def without_changes(draft: Typed, changes: str) -> Typed:
-    """Return a draft with those rows as they were, unless somebody has typed in them since."""
+    """Return a draft with `changes` (from `rows_changed`) undone, except in rows edited since."""
     rows = _rows(draft)
     for row, (before, after) in json.loads(changes).items():
         if all(field in after for field in rows.get(row, ()) if field[1] and field[0][-1] != "_"):

@@ -1,4 +1,9 @@
-"""Fill in a month's documents of criticism and reminder (văn bản phê bình, nhắc nhở)."""
+"""Prefill a monthly batch of reprimands (văn bản phê bình, nhắc nhở) from a list.
+
+A reprimand is a document (`paper`) that names units. Its kind is a criticism (phê bình) or a
+reminder (nhắc nhở), and may differ from unit to unit. A document can span several rows, and is
+keyed by its title: the text of its number cell, such as «45/UBND-VP».
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -63,7 +68,7 @@ _PRAISE = re.compile(
 )
 _DENIED = r"\b(?:khong|chua|mien)(?: bi| den muc| phai)? "
 _LEADS = r"^\W*(?:(?:v/v|ve viec|nghiem khac|bi|chi)\W+)*"
-"""What may stand before the words with which a cell says what its row is."""
+"""Filler words that may precede the kind of reprimand at the start of a cell."""
 _ANSWERS = {"PHE_BINH": "bị phê bình", "NHAC_NHO": "bị nhắc nhở", NO: "không ghi dòng này"}
 _Row = tuple[str, RowReading, list[tuple[str, str | None]]]
 
@@ -88,14 +93,14 @@ class _Paper:
     parts: dict[str | None, _Part] = field(default_factory=dict)
     """By kind; None if the list does not say."""
     kind: str | None = None
-    """That of its last row, which a row without one continues."""
+    """The kind of its latest row, which the next row inherits if it states none."""
     doubt: str = ""
-    """The words that speak against that kind."""
+    """The text of a cell that contradicts that kind, if any."""
     is_stopped: bool = False
-    """One of its rows has an error. It waits as a whole: no unit can be added to it later."""
+    """Whether a row has an error. The whole document then waits, as units cannot be added later."""
 
     def add(self, row: RowReading, title: str, kind: str | None, units: Collection[str]) -> None:
-        """Take the units of a row; one that has another kind already is an error."""
+        """Add a row's units. Report an error if one is already listed under another kind."""
         for other in (part for its, part in self.parts.items() if its != kind):
             if not other.units.keys().isdisjoint(units):
                 row.table.fault(row, "kind", f"khác với dòng {other.row.number} của cùng văn bản")
@@ -139,7 +144,7 @@ class _Papers(dict[str, _Paper]):
         return title
 
     def stop(self, row: RowReading, above: str) -> None:
-        """Stop the document of a row that cannot be used; without a number, it is the one above."""
+        """Hold back the document of an unusable row; a row without a number belongs to `above`."""
         if row.text("units") and (title := self.title_of(row) or above):
             self[title].is_stopped = True
 
@@ -147,7 +152,7 @@ class _Papers(dict[str, _Paper]):
 def fill(
     table: TableReading, choices: Choices, typed_fields: Typed, plan: FilePlan | None = None
 ) -> FilledForm:
-    """Return the form of a month's documents with those of a file, without those known already."""
+    """Fill the form of a monthly batch from a file, skipping the documents already recorded."""
     if refuse_if_too_long(table, _documents_in(table)):
         return FilledForm(typed_fields, is_empty=True)
     table.name_ignored()
@@ -292,7 +297,7 @@ def _differs(row: RowReading, column: str, paper: _Paper, earlier_rows: Sequence
 
 
 def _kind(row: RowReading, above: str | None) -> str | None:
-    """Return whether a row is a criticism or a reminder; a silent one is like the one `above`."""
+    """Return the kind that a row names; else the kind `above`, if the row's kind cell is blank."""
     kinds = kinds_named(row.text("kind"))
     kinds = kinds or kinds_named(f"{row.text('subject')} {row.text_unless_none('printed')}")
     if len(kinds) == 1:
@@ -301,10 +306,10 @@ def _kind(row: RowReading, above: str | None) -> str | None:
 
 
 def _contradicting_cell(row: RowReading, kind: str | None, unstated_kinds: Collection[str]) -> str:
-    """Return a cell that speaks against a row's kind: it praises, denies it, or names the other.
+    """Return the text of a cell that praises, denies the row's kind, or names the other kind.
 
-    A letter's subject may be about other units. So it may name a kind that another of its rows
-    states, or praise beside the kind that this row states.
+    Empty if there is none. A document's subject may be about other units, so it may name a kind
+    that another of its rows states, or contain praise beside the kind that this row states.
     """
     kind_words, is_stated = _KINDS.get(kind or ""), kinds_named(row.text("kind")) == [kind]
     others = [

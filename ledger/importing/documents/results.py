@@ -1,7 +1,7 @@
-"""Fill in the results of earlier years (thành tích các năm trước) from the office's table.
+"""Prefill the results of earlier years (thành tích các năm trước) from an office's table.
 
-The column of a result says of which kind it is. Rows about persons are left out, and are named by
-their numbers only (ADR 14).
+A result is an award, a grade or a Party rating; its column determines which. Rows about
+individuals are left out, and are reported by row number only (ADR 14).
 """
 
 from collections.abc import Iterator, Mapping
@@ -129,7 +129,7 @@ def fill(table: TableReading, choices: Choices, typed_fields: Typed) -> FilledFo
 
 
 def _with_heads(table: TableReading, names: Mapping[str, str]) -> Iterator[SheetLayout]:
-    """Yield the tables; a unit, year or decision without a column is taken from the head."""
+    """Yield the sheets' tables, taking a missing unit, year or decision from the text above."""
     unit, is_one_paper = None, table.file.lower().endswith(".docx")
     for part in table.parts:
         sheet, header, before = part.sheet, part.header, len(table.faults)
@@ -269,14 +269,14 @@ def _results(row: RowReading) -> Iterator[tuple[str, ResultKind, str]]:
 
 
 def _paper(row: RowReading, printed: str) -> dict[str, str]:
-    """Return the fields of a row's decision, as somebody would type them."""
+    """Return the form fields of a row's decision, cited as `printed`; empty if it cites none."""
     day: date | None = row.value("date")
     parts = {"date": viet_day(day) if day else "", "issuer": row.text_unless_none("issuer")}
     return {"printed": printed, **parts} if printed else {}
 
 
 def _document(row: RowReading, citation: str) -> DocumentRef | None:
-    """Return a row's decision with its day; what else is wrong with it, the form says."""
+    """Return a row's decision, or None. An invalid one becomes «?», for the form to report."""
     if not citation:
         return None
     day = row.value("date") or day_written(details_in(citation).get("date", ""))

@@ -1,4 +1,4 @@
-"""Days that only some kinds of papers state: when a list was sent, and as of when it rates."""
+"""Read two special dates from a document: when a list was sent, and the as-of date of ratings."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -13,7 +13,7 @@ from ledger.tables.table import TableReading
 _COVER = re.compile(
     r"(?i)(?:công văn|cv|văn bản|báo cáo|tờ trình|thông báo|phiếu (?:gửi|chuyển))\b"
 )
-"""Papers that bring a list; a plan or a guidance has more likely issued its blank form."""
+"""Kinds of cover letter. A cited plan or guidance is more likely the source of the blank form."""
 _AS_OF = re.compile(
     r"(?i)\btính (?:đến|tới)(?: hết| thời điểm)?(?: ngày)?:? "
     r"(\d+ ?[/.-] ?\d+ ?[/.-] ?\d{4}|\d+ tháng \d+ năm \d{4})"
@@ -21,7 +21,7 @@ _AS_OF = re.compile(
 
 
 def heads_of(table: TableReading) -> list[TableHead]:
-    """Return what stands above each sheet's table."""
+    """Return the head (letterhead, date and title) of each visible sheet."""
     return [paper_head(sheet) for sheet in table.sheets.visible]
 
 
@@ -46,7 +46,7 @@ def days_stated(heads: Sequence[TableHead], act: str) -> dict[str, str]:
 
 
 def ask_as_of(form: FilledForm, table: TableReading) -> None:
-    """Show the day of some ratings beside their file, and say if the file does not state it."""
+    """Ask for the ratings' as-of date in the preview, with a note if the file omits it."""
     form.asks = [*form.asks, "as_of"]
     if not day_rated(heads_of(table)):
         form.read.append(

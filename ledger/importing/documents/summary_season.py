@@ -1,8 +1,13 @@
-"""Turn a checked summary table into a season (giữ bảng làm năm thi đua).
+"""Turn a checked summary table of scores into a season (giữ bảng làm năm thi đua).
 
-It does so with a series of ordinary commands, recorded today. Each step asks for what the table and
-the ledger lack, and goes on without the answer where it can. So one pass gives the whole form, and
-a pass with all answers gives the commands.
+The user has checked a spreadsheet and wants to keep it in the ledger. `SummarySeason` plans the
+ordinary commands for that, recorded today: open the season, enrol the units, issue criteria,
+and enter the self-scores and reviews. Each step asks for what the table and the ledger lack, and
+continues without the answer where it can. So one pass yields the whole form of questions, and
+a pass with all the answers yields the commands.
+
+A layer is a stage of scoring: the self-score (`own`) or the review. A paper is a cited
+document. A head is the unit that leads a cluster, except in `_head`, the text above the table.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -74,7 +79,7 @@ _LATER = {
 
 @dataclass
 class _Card:
-    """A row with its unit, and those of its layers that the ledger lacks."""
+    """One unit's row, with the self-score (`own`) and `review` points still to be recorded."""
 
     row: SummaryRow
     unit: str
@@ -91,7 +96,7 @@ class _Card:
 
 
 class SummarySeason:
-    """What keeping a summary asks, and what it records; sentences are in Vietnamese."""
+    """The questions and commands that record a summary table; messages are in Vietnamese."""
 
     def __init__(
         self,
@@ -166,7 +171,7 @@ class SummarySeason:
         return value if value in choices and value else self._add_fault(name, "chưa chọn")
 
     def _paper(self, name: str, label: str, example: str, proposed: str = "") -> DocumentRef:
-        """Ask for a paper with its day; until it is named, one of today stands in."""
+        """Ask for a document's citation with its date; until valid, return a placeholder."""
         line = self._ask(name, label, f"Ghi cả ngày, như: {example}/{self._year}.", proposed)
         day = printed_day(line)
         today = self._ledger.today()
@@ -177,6 +182,7 @@ class SummarySeason:
 
     @contextmanager
     def _refusals(self) -> Iterator[None]:
+        """Catch a refused command, and add its messages to `faults`."""
         try:
             yield
         except (Refused, Conflict, NotAllowed, Unknown) as refusal:
@@ -408,7 +414,7 @@ class SummarySeason:
         self._record([card for card in cards if card.own or card.review], criteria)
 
     def _scale(self, scores: SummaryScores) -> Decimal | None:
-        """Return the most points of a total: by the regulation, the table, or else the clerk."""
+        """Return the maximum total, from the regulation, the table or the clerk; None if unset."""
         if isinstance(total := self._rules.scale.total, Decimal):
             top = scale_in(scores.table) or max(
                 max(row.figures.values(), default=0) for row in self._rows
@@ -427,7 +433,7 @@ class SummarySeason:
             return None
 
     def _compare(self, card: _Card, scores: SummaryScores, leaves: Mapping[str, Leaf]) -> None:
-        """Set the layers of a row that its card lacks, or has with other figures."""
+        """Store in `card` the row's points that the ledger lacks or has differently."""
         state, row = self._card(card), card.row
         lacking = []
         leaves = {code: leaves.get(code, leaf) for code, leaf in state.leaves.items()} or leaves
@@ -451,7 +457,7 @@ class SummarySeason:
         card.differs = bool((card.own and sent_points) or (card.review and not is_unreviewed))
 
     def _correct(self, card: _Card, reason: str) -> None:
-        """Put right the entries that gave a card's wrong figures, the latest first."""
+        """Correct the events that gave a scorecard its wrong points, the latest first."""
         submission, *events = self._entries(card)
         old_card = self._card(card)
         first = card.own or old_card.figures(Layer.SELF)
@@ -512,7 +518,7 @@ class SummarySeason:
                 self._report(card, f"Sửa sai điểm {name}: {_total(old)} thành {_total(new)}")
 
     def _add_omitted(self, card: _Card, events: Sequence[AnyRecorded], reason: str) -> None:
-        """Add to the last review, with its day and paper, the changes that no entry has."""
+        """Add adjustments for the points that still differ, dated and cited as the last review."""
         now = self._card(card).figures(Layer.REVIEW)
         omitted_points = {c: p for c, p in card.stated.items() if card.differs and p != now.get(c)}
         if omitted_points:
@@ -546,7 +552,7 @@ class SummarySeason:
         *,
         keep_stated: bool | None = None,
     ) -> None:
-        """Record an entry in its own place (ADR 51), with other points and all else as it was."""
+        """Replace the event `wrong` in place (ADR 51) by the same request with `right` points."""
         request = request_of(self._ledger, ACTIONS[act], [wrong])
         fields = request | typed_into(ACTIONS[act].body, request) | _envelope(wrong)
         if wrong.represented is Role.MEMBER:  # the act itself names the unit
@@ -563,7 +569,7 @@ class SummarySeason:
         self.series.put(act, **{name: fields[name] for name in names})
 
     def _record(self, cards: Sequence[_Card], criteria: Mapping[str, Sequence[Any]]) -> None:
-        """Add criteria, self-scores and reviews, once all that they need is said."""
+        """Plan the criteria, self-scores and reviews, once all their questions are answered."""
         head, self_paper, review = self._head, None, None
         if any(card.own for card in cards):
             self_paper = self._paper("keep-own", "Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11")

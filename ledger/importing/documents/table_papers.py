@@ -29,7 +29,7 @@ _SPREADSHEETS = (".csv", ".ods", ".xls", ".xlsx")
 def from_heads(
     heads: Sequence[TableHead], act: str, choices: Choices, names: Mapping[str, str]
 ) -> dict[str, str]:
-    """Return the fields that the heads of a file's tables fill, where the heads agree."""
+    """Return the form fields taken from the text above a file's tables, where the sheets agree."""
     title, document = _only(h.title for h in heads), _only(h.document for h in heads)
     issuer = issuer_of(heads, names)
     dateline = _only(viet_day(h.day) for h in heads if h.day)
@@ -37,7 +37,7 @@ def from_heads(
     paper = "document" if paper in choices.needless else paper
     signing_day = printed_day(document)
     if dateline and signing_day and viet_day(signing_day) != dateline:
-        document = ""  # that issued the blank form, which was filled in on another day
+        document = ""  # the cited document only issued the blank form
     own_title = (
         f"{title} ngày {dateline}" if title and dateline else title if choices.paper_needed else ""
     )
@@ -56,7 +56,7 @@ def from_heads(
 
 
 def issuer_of(heads: Sequence[TableHead], names: Mapping[str, str]) -> str:
-    """Return the body of the letterheads if they agree, by the ledger's name if it has one."""
+    """Return the letterheads' issuer, spelt as in the ledger if known; empty if they differ."""
     return _only(issuer_name(h.issuer, names.values(), h.lines) for h in heads)
 
 
@@ -66,7 +66,7 @@ def _only(texts: Iterable[str]) -> str:
 
 
 def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
-    """Return whether an act has its day from the fields beside its table, or from all its rows."""
+    """Return whether a command's date is known, from the preview's fields or from all its rows."""
     lines = [field.value for field in fields if field.name.endswith(".printed")]
     lines += [field.values[1] for field in fields if field.kind == "upload"]
     if ACTIONS[act].offer.done_now or any(field.name == DAY and field.value for field in fields):
@@ -80,7 +80,7 @@ def is_dated(act: str, fields: Sequence[FormField], rows: Typed) -> bool:
 
 
 def as_paper(file: OfficeFile, field: str = "") -> SentFile | None:
-    """Return a table's file as the copy of the document in a field; None: no such file is kept."""
+    """Return an uploaded file as the attachment for `field`; None if it cannot be stored."""
     paper = SentFile(field, file.name, file.content)
     return None if paper.fault else paper
 
@@ -100,9 +100,9 @@ def as_letter(file: OfficeFile, field: str = "") -> SentFile | None:
 
 
 def keeping_offer(answers: Mapping[str, str], preview: Preview | None) -> FormField:
-    """Return the check box by which a table's file stays with its entry.
+    """Return the check box that asks whether to store the uploaded file with the events.
 
-    It is ticked at first only if all that the file holds was read, as `preview` shows.
+    It is ticked by default only if `preview` shows that the whole file was read.
     """
     says = "Lưu tệp này kèm văn bản, nếu có ghi tên văn bản. "
     says += "Tệp đã lưu thì người đọc sổ mở được, và không xóa được"

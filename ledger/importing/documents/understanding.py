@@ -1,4 +1,10 @@
-"""An office's table as it is understood, for the page «Ghi từ tệp» and for `thidua record`."""
+"""Read an uploaded table into a form, for the page «Ghi từ tệp» and for `thidua record`.
+
+`UnderstoodTable` is the base that the two share. `read` parses the file, compares it with
+earlier imports (the plan) and fills the command's form; `asked` lists the remaining questions.
+A paper is a cited document. `heads` are the texts above the tables: letterhead, date and title.
+`headless` concerns another kind of head, the unit that leads a cluster.
+"""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -68,18 +74,18 @@ _SINGLE = frozenset({"line", "day", "radio", "select"})
 _OF_CLUSTER = re.compile(r"\b(?:cum|khoi)\b")
 _RATINGS = ratings.OF_UNITS, ratings.ACT
 ISSUED = reprimands.ACT, reviews.ACT, *_RATINGS, proposals.DECISION
-"""The acts whose files are other bodies' papers; what those do not say is shown or asked."""
+"""The commands that import other organisations' documents, whose gaps are shown or asked about."""
 
 
 class UnderstoodTable:
-    """A file with the form that it fills; without a table in it there is no form."""
+    """An uploaded file and the form that it fills. `form` is None if no table was found."""
 
     ledger: Ledger
     file: OfficeFile
     files: list[OfficeFile]
     """The file, and those that are read with it."""
     holder: Form
-    """Has the signed papers that were sent beside the file."""
+    """The form that holds the signed copies uploaded with the file."""
 
     @cached_property
     def sheets(self) -> Sheets:
@@ -100,7 +106,7 @@ class UnderstoodTable:
 
     @property
     def headless(self) -> str:
-        """Return the regulation's id if this is a cluster's review, and that has no heads."""
+        """Return the regulation's id if a cluster reviews though it has no heads; else empty."""
         rules = self.choices.rules
         return rules.id if self._is_clusters_review and not rules.scoring.review else ""
 
@@ -146,7 +152,7 @@ class UnderstoodTable:
             choose(self.table, fault, question, {YES: "Vẫn ghi, đứng tên Thường trực Hội đồng"})
 
     def begun(self) -> Form:
-        """Return the form that the file goes into."""
+        """Return the command's form as it is before the file fills it."""
         author, act, place = self.file.by, self.file.act, self.file.place
         defaults = propose_fields(
             self.action, Choices(self.ledger, author, self.action, place), place
@@ -211,16 +217,16 @@ class UnderstoodTable:
 
     @property
     def plan_noted(self) -> dict[str, str]:
-        """Return the answers by which its form's recording tells an outdated plan."""
+        """Return the values to store with the file, so that recording can detect a stale plan."""
         marks = {PLAN: plan_mark(self.plan), PLANNED_AT: str(self.before.opened)}
         return marks if self.kind.is_planned else {}
 
     def missed_day(self) -> date | None:
-        """Return the due day that a hint names; only a page reads all clusters' duties for it."""
+        """Return a missed deadline to mention in the date's hint. Only the web page finds one."""
         return None
 
     def asked(self) -> list[FormField]:
-        """Return the fields for what no table has: its paper, its day, and what else is needed."""
+        """Return the questions that the rows do not answer: document, date, author and so on."""
         ledger, act, form = self.ledger, self.action.name, self.form or FilledForm(())
         files = uploads.list_uploads(ledger, self.holder)
         from_file, doubts = self.stated, self.doubtful_fields()
@@ -273,7 +279,7 @@ class UnderstoodTable:
         return [_with_hint(field, from_file, needs_day=needs_day) for field in fields]
 
     def doubtful_fields(self) -> dict[str, str]:
-        """Return the fields whose likely value the file speaks against, each with the reason."""
+        """Return the fields whose default the file contradicts, each with the reason."""
         act, behalf, doubts = self.file.act, self.choices.behalf, dict[str, str]()
         issuer, from_file = issuer_of(self.heads, names_now(self.ledger)), self.stated
         if act in ISSUED and behalf and behalf.required and AUTHOR not in from_file:
@@ -292,7 +298,7 @@ class UnderstoodTable:
 
     @property
     def unregistered(self) -> dict[str, str]:
-        """Return the fields that register a file's author, if the ledger has no such body."""
+        """Return the fields to register the file's issuer; empty unless that is needed."""
         act, choices, names = self.file.act, self.choices, names_now(self.ledger)
         issuer, kinds = issuer_of(self.heads, names), choices.behalf.kinds if choices.behalf else ()
         if act not in ISSUED or not kinds or AUTHOR in self.stated:
@@ -317,7 +323,7 @@ class UnderstoodTable:
         return {"code": code, "name": name, "kind": kinds[0].value, "from_day": first.isoformat()}
 
     def papers(self, values: Mapping[str, str], questions: Sequence[FormField]) -> list[SentFile]:
-        """Return for each paper of the form the file that it was read from."""
+        """Return the uploaded files as attachments of the documents that were read from them."""
         paper_fields = (
             question.name.removesuffix(".upload")
             for question in questions
@@ -349,7 +355,7 @@ def _with_hint(field: FormField, from_file: Mapping[str, str], *, needs_day: boo
 
 
 def with_reason(form: FilledForm, reason: str) -> Typed:
-    """Return the fields with the reason for what differs, beside what the file says there."""
+    """Return the form's fields with `reason` put before any text in its `reason_in` fields."""
     values = dict(form.typed)
     reasons = {
         name: f"{reason}. {values[name]}" if values.get(name) else reason for name in form.reason_in

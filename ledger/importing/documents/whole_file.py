@@ -1,6 +1,8 @@
-"""Record an office's file without pages (ghi từ tệp): whole or not at all.
+"""Import a file without the web preview (ghi từ tệp): all of it, or nothing.
 
-The file is read as its preview reads it. Where the page would record a part, it is refused.
+The file is read exactly as the preview reads it, with the answers given in advance. Where the
+page would record only a part, the import is refused. The plan (see `plan.py`) may put corrections
+before the file's own command. Each of these steps is first rehearsed: run without storing.
 """
 
 import json
@@ -73,7 +75,7 @@ _ONLY_TABLES = both(
 
 
 class _Step(NamedTuple):
-    """An act to record, with the files to store. `unsigned` is its body without them."""
+    """A command to run, with the files to store. `unsigned` is its request without those files."""
 
     act: str
     place: Mapping[str, str]
@@ -104,7 +106,7 @@ class WholeFile(UnderstoodTable):
         if not glance.kind and name.lower().endswith(".txt"):
             self.remarks.append(_ONLY_TABLES)
         self.differences: list[str] = []
-        """How it differs from what its paper has entered."""
+        """How the file differs from what was recorded earlier from the same document."""
         self.assumed: list[FormField] = []
         """The questions that have an answer."""
         self.unanswered: list[FormField] = []
@@ -200,7 +202,7 @@ class WholeFile(UnderstoodTable):
         return _receipt(receipts, notices)
 
     def _steps_left(self, signed_copy: SentFile | None, receipts: Sequence[Receipt]) -> list[_Step]:
-        """Plan the file anew after a correction. Invalid: it cannot go on."""
+        """Plan the file again after a correction. Raises Invalid if that made no progress."""
         planned_count, remarks = len(self.plan.acts), [*self.remarks]
         self.read(parse_answers(self._answers, Preview()))
         self.remarks = [f"đã sửa một phần, từ sự kiện số {receipts[0].events[0].position}"]
@@ -212,7 +214,7 @@ class WholeFile(UnderstoodTable):
         return steps
 
     def _steps(self, form: FilledForm, signed_copy: SentFile | None) -> list[_Step]:
-        """Return the acts that the plan has, then the one that the file's own form makes."""
+        """Return the plan's commands, followed by the command of the file's own form."""
         steps = []
         for act, place, values, fields, has_signed_copy in self.plan.acts:
             takes_file = fields and not (signed_copy or has_signed_copy) and self._keeps_file()
@@ -239,12 +241,12 @@ class WholeFile(UnderstoodTable):
         return [*steps, _Step(act, place, body, papers, unsigned_body)]
 
     def _rehearse(self, step: _Step) -> Rehearsal:
-        """Return what a step would record. LedgerError: it is refused."""
+        """Return what a step would record. Raises LedgerError if the step is refused."""
         rehearsing = partial(
             rehearse, step.ledger(self.ledger), step.act, step.place, by=self.file.by
         )
         try:
-            if step.unsigned:  # where a signed copy is demanded, a table is none
+            if step.unsigned:  # the table itself must not satisfy a demand for a signed copy
                 rehearsing(step.unsigned)
             return rehearsing(step.body)
         except LedgerError as refusal:
@@ -281,6 +283,7 @@ class WholeFile(UnderstoodTable):
             yield f"{row.name}: hạng {ranks[row.unit]} thành hạng {row.rank}{slot_note}"
 
     def _expect_stored(self, ledger: Ledger, signed_copy: SentFile | None) -> None:
+        """Raise Invalid if a repeated import asks to add a signed copy or not to store the file."""
         if signed_copy and not _is_stored(ledger, signed_copy.body):
             raise Invalid(
                 f"sổ đã có việc này nên không lưu «{signed_copy.name}»; kèm thêm bằng sửa sai"
@@ -311,7 +314,7 @@ class WholeFile(UnderstoodTable):
         return place
 
     def _whole_form(self) -> FilledForm:
-        """Return the filled form. Invalid: something of the file would be left behind."""
+        """Return the filled form. Raises Invalid if part of the file could not be recorded."""
         table, form = self.table, self.form or FilledForm((), is_empty=True)
         self.remarks += [*form.read, *table.remarks, *form.doubts]
         self.assumed = [field for field in every(form.defaults) if not field.parts]
@@ -335,7 +338,7 @@ class WholeFile(UnderstoodTable):
         return form
 
     def _with_answers(self, form: FilledForm, questions: Sequence[FormField]) -> Typed:
-        """Return the form's fields with the answers. Invalid: one is missing, or fits nothing."""
+        """Return the form's fields with the answers. Raises Invalid if one is missing."""
         fields = [field for field in questions if field.kind != "upload"]
         self.assumed += [field for field in fields if field.value and field not in self.assumed]
         answers = {field.name: field.value for field in fields if field.value} | self._of_act
@@ -353,7 +356,7 @@ class WholeFile(UnderstoodTable):
         return {n: v for n, v in self._answers.items() if body_of(model, Filled([(n, v)]))}
 
     def _stray_answers(self) -> Iterator[str]:
-        """Yield an error for each mistyped answer that would let a default stand unnoticed."""
+        """Yield an error for each unused answer, lest a typo silently leave a default in force."""
         used_answers = {field.name: field.value for field in self.assumed} | self._of_act
         for name, value in self._answers.items():
             is_of_table = name.startswith(CHOICE) and not name.startswith(DEFAULT)
@@ -365,7 +368,10 @@ class WholeFile(UnderstoodTable):
                 yield f"tệp này không có lựa chọn {name}={value}"
 
     def _keeps_file(self) -> bool:
-        """Return whether to keep the file. Invalid: it has unread parts, and nobody has decided."""
+        """Return whether to store the file.
+
+        Raises Invalid if parts of it were not read and the user has not decided.
+        """
         offer = self.keeping
         if not offer.value and KEEPS not in self._answers and as_paper(self.file):
             self._refuse(self._stray_answers(), [offer])
@@ -387,7 +393,7 @@ class WholeFile(UnderstoodTable):
         raise Invalid("chưa nêu văn bản nào để kèm bản đã ký")
 
     def _body(self, act: str, values: Typed, papers: Sequence[SentFile]) -> BaseModel:
-        """Return an act's body. Invalid: a field is missing or cannot be read."""
+        """Return a command's request body. Raises Invalid if a field is missing or malformed."""
         model, wrong = ACTIONS[act].body, wrong_entry(self.ledger, values)
         files = {paper.field.replace(".upload", ".file"): paper.sha256 for paper in papers}
         values = with_values(values, files)

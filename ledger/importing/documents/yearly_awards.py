@@ -1,7 +1,7 @@
-"""Keep a campaign's awards (khen thưởng chuyên đề, đột xuất) apart from those of the year.
+"""Keep campaign awards (khen thưởng chuyên đề, đột xuất) apart from the yearly awards.
 
-The ledger has only the year's, and a unit gets each of them once. So a campaign's decision that
-was recorded as the year's must go before the year's own can be recorded.
+The ledger records only yearly awards, and a unit gets each at most once a year. So a campaign's
+decision that was recorded as the yearly one must be voided before the real one is recorded.
 """
 
 from collections.abc import Collection
@@ -30,7 +30,7 @@ _KEY = "khen-thuong"
 
 
 def is_early(season: Season | None, day: date | None) -> bool:
-    """Return whether a day is too early to sum up a season; schools do that before the summer."""
+    """Return whether a date is at least 3 months (for schools, 4) before the season's end."""
     if not (day and season and season.ends_on):
         return False
     return day <= season.ends_on - timedelta(days=123 if season.kind == "SCHOOL" else 92)
@@ -43,10 +43,10 @@ def of_the_year(
     choices: Choices,
     early: date | None,
 ) -> list[Proposal]:
-    """Return the rows that are the year's awards; `early` is the paper's day, if it is that.
+    """Return the rows that are yearly awards. `early` is the document's date if it `is_early`.
 
-    A paper that gives cause waits for the answer. Of one that says nothing, the answer «the
-    year's» is shown, and stands until it is changed.
+    If the wording or the date suggests a campaign, the user must answer first. If the document
+    names no occasion, the question is shown with «yearly» as its default.
     """
     groups: dict[tuple[str, bool], list[Proposal]] = {}
     for proposal in content.proposals:
@@ -82,7 +82,10 @@ def ask_which_stands(
     choices: Choices,
     other_grants: dict[PaperEntry, Collection[Key]],
 ) -> None:
-    """Ask about each other decision by which the ledger has awards of the file; plan its end."""
+    """Ask which decision is the yearly one, for each other decision that grants the same awards.
+
+    If it is the file's, plan to void the other decision's entry.
+    """
     names = choices.named_in_season(*choices.names("unit"))
     awards = choices.names("award")
     for entry, keys in other_grants.items():

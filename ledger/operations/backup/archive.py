@@ -182,8 +182,8 @@ class Writer:
 def read_summary(file: BinaryIO, report: Callable[[int], None] = lambda _: None) -> Summary:
     """Return the summary of a backup after checking every byte of the file.
 
-    `report` is called with the number of bytes read. BackupUnusable: the file is truncated,
-    changed, in a later format, or not a backup.
+    `report` is called with the number of bytes read. Raises BackupUnusable if the file is
+    truncated, changed, in a later format, or not a backup.
     """
     file.seek(0)
     digest = hashlib.sha256()
@@ -216,7 +216,7 @@ def _summary(text: bytes) -> Summary:
 def parts(file: BinaryIO, summary: Summary) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
     """Yield each part with its data, in the order written.
 
-    BackupUnusable: the data has changed since it was checked.
+    Raises BackupUnusable if the data has changed since it was checked.
     """
     file.seek(0)
     members = _members(file)

@@ -28,7 +28,7 @@ _MIGRATIONS, _HEAD = "public.migrations", "ledger.head"
 
 
 def is_dump(file: BinaryIO) -> bool:
-    """Say whether a file is a plain dump. BackupUnusable: it is a dump in another format."""
+    """Return whether a file is a plain-text dump. Raises BackupUnusable for a compressed one."""
     file.seek(0)
     beginning = file.read(len(_BEGINNING))
     if beginning.startswith(_PACKED):
@@ -42,7 +42,7 @@ def is_dump(file: BinaryIO) -> bool:
 
 
 def read_dump_summary(file: BinaryIO) -> Summary:
-    """Return the summary of a dump. BackupUnusable: it is truncated, or not from a ledger."""
+    """Return a dump's summary. Raises BackupUnusable if it is truncated or holds no ledger."""
     parts, rows_by_table = [], dict[str, list[dict[str, str]]]()
     for part, rows in _tables(file):
         digest, size, count = hashlib.sha256(), 0, 0
@@ -93,7 +93,7 @@ def dump_parts(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
 
 
 def _tables(file: BinaryIO) -> Iterator[tuple[BackupPart, Iterator[bytes]]]:
-    """Yield the tables of the ledger and of its migrations. BackupUnusable: the dump has no end."""
+    """Yield the ledger's tables and `migrations`. Raises BackupUnusable if the dump is cut off."""
     file.seek(0)
     for line in file:
         if line == _END:

@@ -1,7 +1,10 @@
-"""Back up the ledger's files: its log, journal of promises, verdict and public keys.
+"""Back up the ledger's files: its transparency log, promises, verdict and public keys.
 
-They are read before the database, which only grows. So the log in a backup never has more events
-than the ledger, even if people and the log continue working meanwhile.
+The promises file lists the events that were confirmed to users. The verdict file holds the
+results of verification. A tile is a file of the log's Merkle tree.
+
+The files are read before the database, which only grows. So the log in a backup never has more
+events than the ledger, even if people and the log continue working meanwhile.
 """
 
 import os
@@ -53,7 +56,7 @@ def pack_files(data: Path, keys: Path) -> Iterator[bytes]:
 def unpack(data: Iterable[bytes], into: Path) -> None:
     """Write the files of such a tar into a directory, and nothing outside of it.
 
-    CannotRun: it contains something other than files and directories, or a path that leads outside.
+    Raises CannotRun if it holds anything but files and directories, or a path that leads outside.
     """
     # `extractall(filter="data")` would accept links, overwrite files and take the stored modes.
     with tarfile.open(fileobj=_Joined(data), mode="r|", bufsize=_READ_BYTES) as archive:
@@ -118,7 +121,7 @@ def _tar_member(file: Path, name: str) -> Iterator[bytes]:
 def _open_consistent(file: Path) -> IO[bytes]:
     """Open a file; for a SQLite database, open a consistent copy made by SQLite.
 
-    CannotRun: the database is corrupt, or there is no space for the copy.
+    Raises CannotRun if the database is corrupt, or there is no space for the copy.
     """
     if file.suffix != ".sqlite":
         return file.open("rb")

@@ -1,4 +1,4 @@
-"""Recognise a restore that was interrupted. Every command asks, so this loads little else."""
+"""Detect an interrupted restore. Every command checks for one, so this module imports little."""
 
 from pathlib import Path
 from typing import Any
@@ -21,7 +21,7 @@ def draft_of(data: Path) -> Path:
 
 
 def refuse_half_restored(owner: str, data: Path) -> None:
-    """Refuse an interrupted restore, which looks like a new ledger. CannotRun."""
+    """Raise CannotRun after an interrupted restore, which would otherwise pass for a new ledger."""
     if is_there(draft_of(data)):
         with connect(owner) as connection:
             if not holds_ledger(connection):

@@ -40,7 +40,7 @@ class LastBackup(NamedTuple):
 
 
 def note_backup(owner: str, summary: Summary) -> None:
-    """Note a backup that is written to its end; a ledger that is not upgraded yet keeps no note."""
+    """Store the time and position of a finished backup, unless the schema is too old for that."""
     with suppress(UndefinedTable), connect(owner) as connection:
         connection.execute(_NOTE, (summary.made_at, summary.position))
 

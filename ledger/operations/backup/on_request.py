@@ -24,7 +24,7 @@ def backups_folder(data: Path | None) -> Path | None:
 def back_up(folder: Path, today: date) -> None:
     """Write today's backup into `backups_folder`, in place of an earlier one of the same day.
 
-    Refused: with the command's own words.
+    Raises Refused, with the command's error message, if it fails or takes too long.
     """
     folder.mkdir(mode=0o700, exist_ok=True)
     try:

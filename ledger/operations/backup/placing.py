@@ -1,7 +1,8 @@
 """Copy the files of a backup into a data directory, but never replace a newer log by an older one.
 
-A log that exists there may have signed checkpoints after the backup was made. So it is kept, and
-the guard compares it with the restored database.
+An existing transparency log may have signed checkpoints after the backup was made. So it is
+kept, and is compared with the restored database before anything more is recorded.
+`draft` is the directory into which the backup's files were unpacked.
 """
 
 import json

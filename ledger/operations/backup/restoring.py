@@ -46,7 +46,8 @@ _FOREIGN_KEYS = """
            join pg_namespace n on n.oid = t.relnamespace
      where c.contype = 'f' and c.conparentid = 0 and n.nspname = any(%s)
 """
-# A service running on the empty ledger would continue in the restored one, without the guard.
+# Counts other sessions. A service running on the empty ledger would continue in the restored one,
+# without checking whether that is behind its transparency log.
 _OTHERS = """
     select count(*) from pg_stat_activity
      where datname = current_database() and pid <> pg_backend_pid()
@@ -76,7 +77,7 @@ class Backup(NamedTuple):
 
 
 def check_backup(file: BinaryIO) -> Backup:
-    """Return the backup in a file after reading it to its end. BackupUnusable."""
+    """Read a whole backup or dump and return it. Raises BackupUnusable if it is damaged."""
     if is_dump(file):
         summary = read_dump_summary(file)
         signers = dump_signers(file)
@@ -96,11 +97,11 @@ class RestoreResult(NamedTuple):
     absent: tuple[str, ...] = ()
     """Tables that the file lacks, as a dump of some schemas or tables does; they stay empty."""
     rights_in_doubt: bool = False
-    """A role, password or pass that was ended after the backup is valid again."""
+    """Whether roles, passwords or passes revoked after the backup may be valid again."""
 
 
 def migrations_of(summary: Summary) -> list[Migration]:
-    """Return the migrations that create a backup's tables. CannotRun: one is unknown here."""
+    """Return the migrations that create a backup's tables. Raises CannotRun if one is unknown."""
     by_number = {migration.number: migration for migration in shipped_migrations()}
     candidates = [by_number.get(migration.number) for migration in summary.migrations]
     migrations = [migration for migration in candidates if migration is not None]
@@ -209,7 +210,7 @@ class _Loading:
             )
 
     def end(self) -> None:
-        """Switch foreign keys and triggers on again. CannotRun: a row refers to a missing one."""
+        """Restore foreign keys and triggers. Raises CannotRun if a reference is dangling."""
         for schema, table, key, definition in self._keys:
             statement = SQL("alter table {} add constraint {} {}")
             try:
@@ -261,7 +262,7 @@ def _clear_empty(owner: str) -> None:
 
 
 def _await_others_gone(connection: Connection[Any]) -> None:
-    """Wait briefly for sessions that are ending. CannotRun: the database is in use."""
+    """Wait briefly for other sessions to end. Raises CannotRun if the database stays in use."""
     end = time.monotonic() + _PATIENCE_SECONDS
     while connection.execute(_OTHERS).fetchone() != (0,):
         if time.monotonic() > end:

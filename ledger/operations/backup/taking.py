@@ -101,8 +101,8 @@ def take(
 def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
     """Yield a file that only its owner can read; it gets its name when this ends without error.
 
-    A crash leaves only a draft, which the next run replaces. CannotRun: the file exists and must
-    not be replaced, another run is writing it, or the disk is full.
+    A crash leaves only a draft, which the next run replaces. Raises CannotRun if the file exists
+    and must not be replaced, another run is writing it, or the disk is full.
     """
     draft = file.with_name(f".{file.name}.new")
     if is_there(file) and not replace:

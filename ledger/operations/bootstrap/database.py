@@ -1,4 +1,8 @@
-"""Find and migrate the ledger's database at the start, and build missing read models."""
+"""Find and migrate the ledger's database at startup, and build missing read models.
+
+An address is a PostgreSQL connection string. The `owner` address may change the schema; the
+`service` address may only read and append events.
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext, suppress
@@ -42,10 +46,11 @@ from ledger.settings import Settings, ledgers_in, office_data_directory
 def owner_address(
     settings: Settings, *, must_exist: bool = False, restores: bool = False
 ) -> Iterator[str]:
-    """Yield the owner's address of the database; without a configured one, the embedded database's.
+    """Yield the owner's address of the configured database, or else of the embedded one.
 
-    `must_exist`: the ledger must exist. `restores`: a database may be created next to an existing
-    log. CannotRun: an earlier restore was interrupted here; only another restore may continue.
+    With `must_exist`, no ledger is created. With `restores`, a database may be created next to an
+    existing log, and an interrupted restore may continue. Raises CannotRun if the settings point
+    to the wrong database, or an earlier restore was interrupted.
     """
     refuse_many(settings)
     refuse_missing_owner(settings)
@@ -75,9 +80,9 @@ def _name_office_ledger(settings: Settings) -> None:
 
 
 def refuse_missing_owner(settings: Settings) -> None:
-    """Refuse to create a database or keys if the service's address names an existing ledger.
+    """Raise CannotRun if THIDUA_APP_URL is set without DATABASE_URL.
 
-    CannotRun: names the setting that is missing.
+    Otherwise a second database and new keys would be created beside the existing ledger.
     """
     if settings.app_url is not None and settings.database_url is None:
         raise CannotRun(
@@ -91,8 +96,8 @@ def refuse_missing_owner(settings: Settings) -> None:
 def prepare(owner: str, settings: Settings, *, despite_damage: bool = False) -> str:
     """Migrate a database and its read models; return the service's address.
 
-    A standby is used unchanged. ServerUnavailable: it belongs to another release. Damaged: the
-    read models must be rebuilt, and cannot be. With `despite_damage` they then stay as they are.
+    A standby is used unchanged; raises ServerUnavailable if it belongs to another release.
+    Raises Damaged if the read models cannot be rebuilt, unless `despite_damage` is set.
     """
     service = _service(owner, settings)
     with connect(owner) as connection:
@@ -120,8 +125,8 @@ ONLY_READS = (
 def upgrade(owner: str, settings: Settings, *, new_password: bool = False) -> list[str]:
     """Migrate a database without logging in as the service; return the names of the files that ran.
 
-    `new_password`: give the service's role a new one. CannotRun: this program does not store its
-    password.
+    With `new_password`, the service's role gets a new password. That raises CannotRun unless this
+    program is the one that stores the password.
     """
     if new_password:
         _renew_password(owner, settings)
@@ -155,7 +160,7 @@ def _encrypt_code_keys(owner: str, settings: Settings) -> None:
 
 
 def _extend_reports(owner: str, settings: Settings) -> list[str]:
-    """Make or upgrade schema `reports` if it lies here; return what was in the way."""
+    """Create or upgrade the `reports` schema if it is in this database; return any obstacles."""
     return extend(owner, home=True) if settings.reports and not settings.reports_url else []
 
 

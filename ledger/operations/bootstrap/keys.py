@@ -29,7 +29,7 @@ from ledger.proofs.signing.keys import (
 from ledger.settings import Settings
 
 _MADE_HERE = "keys-made-here"
-"""The file in a data directory that names the application's key, if the program made it unasked."""
+"""The file in a data directory that marks the application key as generated automatically."""
 
 
 def make_keys(owner: str, keys: Keyring) -> list[Path]:
@@ -38,7 +38,7 @@ def make_keys(owner: str, keys: Keyring) -> list[Path]:
 
 
 def make_trial_keys(owner: str, settings: Settings) -> None:
-    """Create the missing keys of a ledger without entries, and note that nobody brought them."""
+    """Create the missing keys of an empty ledger, and mark them as generated automatically."""
     keys = keyring(settings)
     if keys.file(APP) in make_keys(owner, keys):
         settings.data.mkdir(parents=True, exist_ok=True)

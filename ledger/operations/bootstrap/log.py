@@ -1,4 +1,10 @@
-"""Set up the transparency log at the start: which of its parts run here, and its files."""
+"""Set up the transparency log at startup: which of its parts run here, and where its files are.
+
+The log is a Merkle tree of the events, kept outside the database. A signer signs its
+checkpoints and witnesses cosign them; the policy file lists their keys. The origin is a log's
+name. Promises are the events confirmed to users, listed in a file. A successor is a new log,
+begun after a restore has lost events.
+"""
 
 import sys
 import time
@@ -51,7 +57,7 @@ MOMENT_SECONDS = 1.0
 
 
 def keyring(settings: Settings) -> Keyring:
-    """Return the places of the keys."""
+    """Return the keyring for the configured key directory and the keys given in the settings."""
     refuse_many(settings)
     key_texts = {APP: settings.app_key, LOG: settings.log_key, WITNESS: settings.witness_key}
     return Keyring(
@@ -78,7 +84,7 @@ def first_log(settings: Settings) -> Path:
 
 
 def log_key(settings: Settings, keys: Keyring) -> SigningKey:
-    """Return the key that signs the current log, with that log's name. KeyUnusable."""
+    """Return the current log's signing key, named after that log. Raises KeyUnusable if lost."""
     key = keys.log()
     return key.named(name_of(log_directory(settings)) or key.name)
 
@@ -86,7 +92,7 @@ def log_key(settings: Settings, keys: Keyring) -> SigningKey:
 def settle_log(settings: Settings, conninfo: str) -> None:
     """Complete the start of a new log that was recorded and then interrupted by a crash.
 
-    CannotRun: the log was left behind in the data directory.
+    Raises CannotRun if the log is still in the data directory, although THIDUA_SHARED is set.
     """
     if is_there(policy_file(settings.data / "log")) and not is_there(
         policy_file(first_log(settings))
@@ -127,14 +133,15 @@ def _has_log(settings: Settings) -> bool:
 
 
 def _may_have_hosts(settings: Settings) -> bool:
-    """Say whether other directories can reach the database; the embedded one moves with its own."""
+    """Return whether the database is external, so that other data directories may use it too."""
     return settings.database_url is not None or settings.app_url is not None
 
 
 def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | None:
     """Return the ledger's log, and create it if it is new; None if another machine has its key.
 
-    KeyUnusable: the log ran here and its key is lost. SecondLog, or another CannotRun.
+    Raises KeyUnusable if the log ran here and its key is lost, SecondLog if the ledger's log is in
+    another directory, and another CannotRun if it cannot start.
     """
     directory = log_directory(settings)
     if settings.signer is None and LOG in keys.missing() and not is_there(policy_file(directory)):
@@ -177,7 +184,10 @@ def open_log(settings: Settings, service: str, keys: Keyring) -> RunningLog | No
 
 
 def enter_witness(settings: Settings, keys: Keyring) -> None:
-    """Name the appointed witness, if any, in the policy. CannotRun, MerkleError, OSError."""
+    """Add the configured witness, if any, to the log's policy.
+
+    Raises CannotRun, MerkleError or OSError if its appointment file or the policy is unusable.
+    """
     if settings.witness is not None:
         appointment = Appointment.parse(settings.witness.read_bytes(), str(settings.witness))
         view = log_view(settings)
@@ -188,7 +198,7 @@ def refuse_behind(settings: Settings, service: str, keys: Keyring) -> None:
     """Refuse to record if the ledger lacks events of its log, as the log does at its start.
 
     This asks the local parts, and remote ones for a short time only. Without any log there is
-    nothing to compare. LedgerBehind, or CannotRun, with the reason.
+    nothing to compare. Raises LedgerBehind, or another CannotRun, with the reason.
     """
     if copy := restore_mark(first_log(settings)):
         raise LedgerBehind(copy.says())
@@ -230,7 +240,7 @@ def refuse_second_log(settings: Settings, service: str) -> None:
 
 
 def keepers(settings: Settings, keys: Keyring) -> Keepers:
-    """Return who stores checkpoints of the current log; each is asked for a short time only."""
+    """Return the holders of the log's checkpoints (signer, witnesses), with short timeouts."""
     view, ledger_name = log_view(settings), keys.app().origin
     origin = name_of(view.directory) or ledger_name
     remote = remote_signer(settings, patience=MOMENT_SECONDS)
@@ -246,8 +256,8 @@ def keepers(settings: Settings, keys: Keyring) -> Keepers:
 def _origin(settings: Settings, keys: Keyring) -> str:
     """Return the ledger's name, which entries are signed for and which its first log has.
 
-    It comes from the log's key or, if that is elsewhere, from the application's. CannotRun: there
-    is neither.
+    It comes from the log's key or, if that is elsewhere, from the application's. Raises CannotRun
+    unless the keys give exactly one name.
     """
     origins = {origin_of(app) for app in keys.known_apps()}
     if settings.signer is None:
@@ -262,7 +272,7 @@ def _origin(settings: Settings, keys: Keyring) -> str:
 
 
 def own_signer(settings: Settings, keys: Keyring) -> Signer:
-    """Return the local signer, with its state in the data directory. KeyUnusable."""
+    """Return the local signer. Raises KeyUnusable if the log's key cannot be read."""
     return Signer(_signer_directory(settings), log_key(settings, keys))
 
 
@@ -271,7 +281,7 @@ def _signer_directory(settings: Settings) -> Path:
 
 
 def remote_signer(settings: Settings, **patience: float) -> RemoteSigner | None:
-    """Return the remote signer, if one is configured. CannotRun: its secret is missing."""
+    """Return the remote signer, or None if there is none. Raises CannotRun without its secret."""
     if settings.signer is None:
         return None
     if settings.signer_secret is None:

@@ -62,8 +62,8 @@ def addresses(
 ) -> Iterator[Addresses]:
     """Yield the addresses of a migrated database: the configured one, or the embedded one.
 
-    `there`: the ledger must exist already; none is created. CannotRun: it does not exist, or
-    DATABASE_URL is missing or names another ledger's database. `despite_damage`: as for `prepare`.
+    With `there`, no ledger is created. Raises CannotRun if it then does not exist, or DATABASE_URL
+    is missing or names another ledger's database. For `despite_damage`, see `prepare`.
 
     With the embedded database, and in a demo, a ledger without entries gets its keys here. Lost
     keys are never created again, but recorded events can be read and verified without them.
@@ -81,7 +81,7 @@ def addresses(
 
 
 def _name_other_ledgers(settings: Settings) -> None:
-    """List root's other ledgers if a new one is created in the default directory."""
+    """Warn the root user of its other ledgers when a new one begins in the default directory."""
     begins = settings.database_url is None and not is_there(settings.data / "postgres")
     if begins and settings.ledgers is None and "data" not in settings.model_fields_set:
         for other in other_ledgers(settings.data):
@@ -133,7 +133,7 @@ def open_ledger(  # noqa: PLR0913 — each is optional and named
 
 
 def _name(keys: Keyring) -> str:
-    """Return the name for which the application's keys sign. CannotRun: they do not tell."""
+    """Return the ledger's name from its application keys. Raises CannotRun if it is not unique."""
     names = {origin_of(app) for app in keys.known_apps()}
     if len(names) != 1:
         raise CannotRun(
@@ -150,7 +150,8 @@ def configured(
     """Yield the ledger that the settings name, over the service's address or the owner's.
 
     Only the owner creates a ledger that does not exist. `recovers`: a key that the ledger does not
-    know may be announced. LedgerBehind: a ledger to write to lacks signed or witnessed events.
+    know may be announced. With `write`, raises LedgerBehind if the database lacks signed or
+    witnessed events.
     """
     with addresses(settings, there=not as_owner) as urls:
         keys = keyring(settings) if write else None

@@ -1,4 +1,8 @@
-"""Build the check of reads from what lies outside the database: log, keys and verdict."""
+"""Build the tamper check that runs on each read of events.
+
+It relies on what lies outside the database: the transparency log, the public keys, and the
+verdict file, which holds the results of verification.
+"""
 
 from ledger.journal.checking.checked_reads import CheckedReads
 from ledger.journal.checking.verdict import VerdictFile

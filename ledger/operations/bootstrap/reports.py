@@ -1,4 +1,4 @@
-"""Build the keeper of the `reports` schema, for the database that the settings name."""
+"""Build the `ReportKeeper`, which copies a ledger's data into the `reports` schema."""
 
 from ledger.exports.reporting.keeping import ReportKeeper
 from ledger.ledger import Ledger
@@ -7,7 +7,7 @@ from ledger.settings import Settings
 
 
 def report_keeper(settings: Settings, addresses: Addresses, ledger: Ledger) -> ReportKeeper:
-    """Return the keeper of a ledger's reports. CannotRun: the keys do not tell the log's name."""
+    """Return a ledger's report keeper. Raises CannotRun if the keys do not give the log's name."""
     if settings.reports_url:
         return ReportKeeper(
             ledger, settings.reports_url, shares_at_first=not settings.reports_consent

@@ -1,4 +1,8 @@
-"""Verify a ledger against its own keys and log, and keep the result as its verdict (ADR 21)."""
+"""Verify a ledger against its own keys and log, and store the result as its verdict (ADR 21).
+
+The verdict is a file outside the database that lists the tampering found, by subject. It also
+lists losses: damaged data that the operator has accepted as unrecoverable.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -112,7 +116,7 @@ def _tampering(findings: Sequence[Discrepancy]) -> dict[str, Discrepancy]:
 
 
 def _scan(checked_reads: CheckedReads, owner: str) -> dict[str, Discrepancy]:
-    """Return what reads refuse, by the names under which it is repaired or accepted as lost."""
+    """Return the data that fails the read check, by the subject used to repair or accept it."""
     try:
         with connect(owner) as connection:
             damages = all_damage(checked_reads, connection)

@@ -1,7 +1,7 @@
-"""The one-time address at which an empty ledger gets its first administrator.
+"""The one-time URL (`address`) at which an empty ledger gets its first administrator.
 
-Its secret is printed once. The hash is in a file of the data directory, where all processes of the
-service find it. The address ends with the first event, and with the next start.
+Its secret is printed once. The hash is in a file of the data directory, where all processes of
+the service find it. The URL expires with the first event, or when the service restarts.
 """
 
 import secrets
@@ -38,7 +38,7 @@ def is_awaited(ledger: Ledger, data: Path | None) -> bool:
 
 
 def forget_used(ledger: Ledger, data: Path) -> None:
-    """Remove the hash once the ledger has an event, or it would open a database that is emptied."""
+    """Delete the hash once the ledger has an event, lest the URL work on an emptied database."""
     if ledger.journal.head()[0]:
         (data / FIRST_START).unlink(missing_ok=True)
 

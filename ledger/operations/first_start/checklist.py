@@ -25,7 +25,7 @@ from ledger.questions.organising.directory import (
 
 Preparation = Literal["rules", "season", "units", "criteria", "people", "letterhead", "backup"]
 _NAMED = 3
-"""Up to so many units or clusters are named in a line; more are counted."""
+"""The most units or clusters that a line lists by name; for more, it gives a count."""
 
 
 class Checklist(NamedTuple):

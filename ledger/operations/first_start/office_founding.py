@@ -38,7 +38,7 @@ def found_office(ledger: Ledger, kind: OfficeKind, form: Mapping[str, str]) -> s
 
     `form` has the names of the council and of bodies by their kinds, `from_day`, `kept_from`,
     `person`, `standing`, and the account's `name`, `password`, `again` and `email`.
-    Refused: with everything that is wrong; or the ledger is not empty. Nothing was recorded then.
+    Raises Refused, and records nothing, if any field is invalid or the ledger is not empty.
     """
     today = ledger.today()
     person = person_code()
@@ -69,7 +69,7 @@ def found_office(ledger: Ledger, kind: OfficeKind, form: Mapping[str, str]) -> s
 
 
 def _day(faults: Faults, form: Mapping[str, str], field: str, today: date) -> date:
-    """Return the day in a field; if it is none of the last years, add the fault."""
+    """Return a field's date. If it is invalid or out of range, add a fault and return today."""
     earliest = date(today.year - _YEARS_BACK, 1, 1)
     if (day := typed_day(form.get(field, ""))) and earliest <= day <= today:
         return day

@@ -1,4 +1,7 @@
-"""The kinds of offices (loại cơ quan), and what is proposed for each: bodies and the first day."""
+"""The kinds of office (loại cơ quan), with the setup form's defaults for each.
+
+The defaults are the names of the usual organisations (`bodies`) and the year's first day.
+"""
 
 import re
 from collections.abc import Mapping

@@ -1,7 +1,8 @@
-"""Add a ledger to the register: whole, or not at all.
+"""Add a ledger to the register (the directory of hosted ledgers), atomically.
 
-It is made in a draft directory, whose listing names the database before that exists, and enters the
-register by one rename. What a killed command leaves is removed by the next one.
+The ledger is built in a draft directory, and enters the register by one rename. Its listing
+(`ledger.toml`) names the database before that is created, so the next command can remove
+whatever a killed command has left.
 """
 
 import fcntl
@@ -61,8 +62,8 @@ def add_ledger(
     """Make a ledger with its own database, role and keys; return its settings.
 
     `host`: by default NAME below the service's host name. `own_settings`: its own settings, by
-    variable. `fill` gets the new directory and database, a copy of `template`. CannotRun names all
-    faults.
+    variable. `fill` gets the new directory and database, a copy of `template`. Raises CannotRun,
+    listing all faults, if the name or host is invalid or taken.
     """
     host = f"{name}.{host_of(register.service)}" if host is None else host.lower()
     database = f"so_{name.replace('-', '_')}_{secrets.token_hex(3)}"

@@ -54,8 +54,8 @@ def refuse_shared(service: Settings) -> None:
 def settings_for(service: Settings, server: str, listing: Listing, data: Path) -> Settings:
     """Return the settings of the ledger in `data`, whatever the environment says.
 
-    `server` is the owner's address of any database on the ledgers' server. CannotRun: the ledger's
-    own settings are wrong.
+    `server` is the owner's address of any database on the ledgers' server. Raises CannotRun if the
+    ledger's own settings are wrong.
     """
     if strange := [variable for variable in listing.own if variable not in _OWN]:
         raise CannotRun(

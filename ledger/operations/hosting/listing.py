@@ -1,4 +1,7 @@
-"""The file that makes a data directory a ledger of the register: host name, database, settings."""
+"""Read and write a listing, the file `ledger.toml` in a hosted ledger's data directory.
+
+It gives the ledger's host name, database and own settings, and makes it part of the register.
+"""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""Prepare the place of a ledger that is restored, and take a ledger out of the register."""
+"""Move a hosted ledger in (prepare its keys and database for a restore) or out of the register."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -25,9 +25,10 @@ from ledger.settings import Settings
 
 
 def bring_keys(register: Register, source: Path, settings: Settings) -> None:
-    """Copy the keys of a ledger that moves in. CannotRun: a ledger of the register has its name.
+    """Copy the keys of a ledger that moves in from the directory `source`.
 
-    Two copies of one ledger would sign two histories with one key.
+    Raises CannotRun if there is no application key, or a hosted ledger has the same log name:
+    two copies of one ledger would sign two histories with one key.
     """
     keyring(settings).copy_from(source)
     if not (origins := _origins(settings)):
@@ -70,10 +71,10 @@ def database_again(register: Register, name: str) -> Iterator[Settings]:
 
 
 def remove_ledger(register: Register, name: str, *, anyway: bool = False) -> list[str]:
-    """Take a ledger out of the register by renaming its listing; say what else was settled, or not.
+    """Take a ledger out of the register by renaming its listing; return notes for the operator.
 
-    Its database and directory stay: a service may still be writing there. CannotRun: it may be in
-    use, and `anyway` is not given.
+    Its database and directory stay, since a service may still be writing there. Raises CannotRun
+    if the ledger may be in use, unless `anyway` is set.
     """
     with changing(register):
         data = register.directory_of(name)

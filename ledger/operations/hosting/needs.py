@@ -20,7 +20,11 @@ NeedKind = Literal[
 
 
 class Remedy(NamedTuple):
-    """What follows «3 sổ», what to do about it, and the command, which takes their names."""
+    """The advice for one kind of need.
+
+    `says` completes a phrase such as «3 sổ …» (3 ledgers …). `command` is a template in which
+    `{one}` or `{all}` stands for the ledgers' names.
+    """
 
     says: str
     to_do: str
@@ -121,7 +125,7 @@ class LedgerRow(Value):
 
 
 class Chore(NamedTuple):
-    """The ledgers with one kind of need: their names, and these again by what is said of them."""
+    """The ledgers that share one kind of need. `causes` groups their `names` by message."""
 
     remedy: Remedy
     names: list[str]

@@ -1,4 +1,7 @@
-"""What the operator sets up for all ledgers: its witness, and its shared reporting database."""
+"""Set up what all hosted ledgers share: a witness, and a reporting database.
+
+A witness is a service that cosigns the checkpoints of a ledger's transparency log.
+"""
 
 import secrets
 from dataclasses import replace
@@ -20,16 +23,16 @@ from ledger.settings import Settings
 
 
 def appoint(register: Register, appointment: Appointment) -> None:
-    """Make a witness that of all ledgers, later ones too. CannotRun: it does not answer."""
+    """Set the witness of all present and future ledgers. Raises CannotRun if it does not answer."""
     appointment.expect_answer()
     with changing(register):
         durable.replace(register.directory / APPOINTMENT, appointment.text().encode(), mode=0o600)
 
 
 def have_witnessed(settings: Settings) -> str:
-    """Enter the appointed witness in a ledger's policy and get its cosignature; say how it went.
+    """Add the witness to a ledger's log policy and get its cosignature; return a status message.
 
-    CannotRun: the policy does not name it, or its cosignature is missing.
+    Raises CannotRun if the witness cannot be added or does not cosign.
     """
     with addresses(settings, there=True) as urls:
         log = open_log(settings, urls.service, keyring(settings))
@@ -44,9 +47,10 @@ def have_witnessed(settings: Settings) -> str:
 
 
 def admit(register: Register, name: str) -> str:
-    """Give a ledger a role in the shared reporting database; say how it went.
+    """Give a ledger a role in the shared reporting database; return a status message.
 
-    Nothing is copied before the ledger's administrator agrees. CannotRun, MendFirst.
+    Nothing is copied until the ledger's administrator agrees. Raises CannotRun if no shared
+    database is set or the ledger uses another, and passes on MendFirst from `access.admit`.
     """
     owner = register.service.reports_owner_url
     if owner is None:
@@ -72,7 +76,10 @@ def admit(register: Register, name: str) -> str:
 
 
 def dismiss(register: Register, name: str) -> list[str]:
-    """Undo `admit` and delete the ledger's rows there; say how it went. CannotRun."""
+    """Undo `admit` and delete the ledger's report rows; return status messages.
+
+    Raises CannotRun if the shared database is not set, or is not the one that the ledger uses.
+    """
     owner = register.service.reports_owner_url
     if not (present := register.listing(name).own.get(VARIABLES["reports_url"])):
         return []

@@ -21,7 +21,7 @@ def published_for(settings: Settings) -> Path | None:
 def to_publish(ledger: Ledger, settings: Settings, id: str) -> Publication:  # noqa: A002
     """Return a regulation as others get it: without who recorded it, and without the signed paper.
 
-    Unknown: the ledger has none of this id. Refused: it is not the ledger's own.
+    Raises Unknown if there is no such regulation, and Refused if another ledger issued it.
     """
     text = ledger.regulations.text(id)
     stream = IssuedRegulation.stream_id(id)

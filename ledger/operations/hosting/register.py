@@ -26,7 +26,7 @@ class Register:
     def __init__(self, service: Settings, server: str) -> None:
         """Take the service's settings, and the owner's address of the ledgers' server.
 
-        CannotRun: THIDUA_LEDGERS is missing, or the settings hold what belongs to one ledger.
+        Raises CannotRun if THIDUA_LEDGERS is missing, or a per-ledger setting is set globally.
         """
         self.directory = directory_of(service)
         self.service = service
@@ -38,7 +38,7 @@ class Register:
     def names(self) -> list[str]:
         """Return the names of all ledgers in order, including those whose listing is damaged.
 
-        OSError: the directory cannot be read, or has vanished since an earlier call.
+        Raises OSError if the directory cannot be read, or has vanished since an earlier call.
         """
         if names := names_in(self.directory):
             self._had_ledgers = True
@@ -47,7 +47,7 @@ class Register:
         return names
 
     def directory_of(self, name: str) -> Path:
-        """Return a ledger's data directory. CannotRun: there is no such ledger."""
+        """Return a ledger's data directory. Raises CannotRun if there is no such ledger."""
         if not NAME.fullmatch(name) or not _is_listed(self.directory / name):
             raise CannotRun(
                 f"không có sổ «{name}» trong {self.directory}; xem «thidua ledgers list»"
@@ -55,7 +55,7 @@ class Register:
         return self.directory / name
 
     def listing(self, name: str) -> Listing:
-        """Return a ledger's listing. CannotRun: there is no such ledger, or its file is damaged."""
+        """Return a ledger's parsed `ledger.toml`. Raises CannotRun if it is missing or damaged."""
         data = self.directory_of(name)
         try:
             status = (data / LISTING).stat()
@@ -95,7 +95,7 @@ class Register:
         return None
 
     def settings_of(self, name: str) -> Settings:
-        """Return a ledger's settings, on which everything works as for a single one. CannotRun."""
+        """Return a ledger's settings as if it ran alone. Raises CannotRun if they are invalid."""
         return settings_for(self.service, self.server, self.listing(name), self.directory / name)
 
 
@@ -103,7 +103,7 @@ class Register:
 def open_register(service: Settings) -> Iterator[Register]:
     """Yield the register that the settings name; without DATABASE_URL, start its own server.
 
-    CannotRun, as for `Register`. ServerUnavailable: the server does not answer.
+    Raises CannotRun as `Register` does, and ServerUnavailable if the server does not answer.
     """
     server_directory = directory_of(service) / EMBEDDED
     with database(service.database_url, server_directory, programs=service.pg_bin) as server:
@@ -111,7 +111,7 @@ def open_register(service: Settings) -> Iterator[Register]:
 
 
 def directory_of(service: Settings) -> Path:
-    """Return the register's directory. CannotRun, as for `Register`."""
+    """Return the register's directory. Raises CannotRun as `Register` does."""
     if service.ledgers is None:
         raise CannotRun("thiếu THIDUA_LEDGERS, thư mục chứa các sổ (xem docs/operator/province.md)")
     refuse_shared(service)

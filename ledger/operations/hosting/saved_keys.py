@@ -29,7 +29,7 @@ def keys_unsaved(settings: Settings) -> bool:
 
 
 def save_keys(settings: Settings, copy: Path) -> None:
-    """Bring a ledger's copy up to date. KeyUnusable: a key is lost, so the copy stays as it is."""
+    """Update the saved copy. Raises KeyUnusable, leaving the copy alone, if a key is lost."""
     keys = keyring(settings)
     keys.app()
     if settings.signer is None:
@@ -65,7 +65,7 @@ def _files(data: Path, keys: Path) -> dict[str, bytes]:
 
 
 def _digest(data: Path, keys: Path) -> bytes:
-    """Leave out the database's name and the public keys, which a restore makes again."""
+    """Hash the host, own settings and private keys, but not what a restore creates again."""
     listing = read_listing(data)
     private = sorted(file.read_bytes() for file in keys.glob("*.key"))
     content = repr((listing.host, sorted(listing.own.items()), private))

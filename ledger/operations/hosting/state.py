@@ -1,6 +1,6 @@
-"""The state of ledgers for their operator, without anything that they hold.
+"""Report each hosted ledger's state to the operator, without revealing any of its contents.
 
-No ledger is opened: a state takes some files, a few short statements, and a login as the service.
+No ledger is opened: this takes a few files, a few short queries, and a login as the service.
 """
 
 import re
@@ -75,7 +75,7 @@ class LedgerState:
     faults: list[str] = field(default_factory=list)
     """What is wrong, in Vietnamese; empty if the ledger is healthy."""
     unwell: Faults = field(default_factory=dict)
-    """The same by part."""
+    """The same faults, keyed by the failing part of the service."""
     keys_unsaved: bool = False
     reports_trouble: str | None = None
     """Why the reports of a ledger without faults are not being copied."""

@@ -1,4 +1,4 @@
-"""The states of all ledgers, asked side by side, so that one which hangs keeps none waiting."""
+"""Collect the states of all hosted ledgers in parallel, so that a hung one delays no other."""
 
 import threading
 from time import monotonic
@@ -16,7 +16,7 @@ _AT_ONCE, _STEP_SECONDS = 4, 0.25
 
 
 class Survey:
-    """Asks when somebody looks. Threads may share it; a ledger is asked by one at a time."""
+    """A cache of ledger states, refreshed on demand. Thread-safe, with one probe per ledger."""
 
     def __init__(
         self, register: Register, *, patience: float = PATIENCE_SECONDS, sparing: bool = False
@@ -35,7 +35,10 @@ class Survey:
         """When the last round had asked its last ledger; None while one is under way."""
 
     def states(self, common_faults: Faults | None = None) -> dict[str, LedgerState | None]:
-        """Return each ledger's state by name; None for one that has not answered yet. Hanging."""
+        """Return each ledger's state by name; None for one that has not answered yet.
+
+        Raises Hanging if the register's directory does not respond.
+        """
         register = self._register
         common_faults = (
             shared_faults(register.service, register.server)
@@ -64,7 +67,7 @@ class Survey:
         return self._states.get(name)
 
     def _round(self, names: list[str]) -> None:
-        """Ask a few ledgers at a time; those that take long give up their place."""
+        """Probe a few ledgers at a time; a slow one stops counting against that limit."""
         try:
             for name in names:
                 with self._changed:

@@ -1,4 +1,4 @@
-"""The addresses of a listed ledger for the service, which migrates none by itself."""
+"""Get a hosted ledger's database addresses for the service, which must not migrate it."""
 
 from ledger.journal.migrations import needs_migration
 from ledger.journal.server.connecting import connect
@@ -9,7 +9,7 @@ NOT_MIGRATED = "cơ sở dữ liệu không ở cấu trúc của bản này: xe
 
 
 def upgraded_addresses(settings: Settings) -> Addresses:
-    """Return a ledger's addresses. CannotRun: its database belongs to another release."""
+    """Return a ledger's addresses. Raises CannotRun if its database needs migrating."""
     with owner_address(settings, must_exist=True) as owner, connect(owner) as connection:
         if needs_migration(connection):
             raise CannotRun(NOT_MIGRATED)

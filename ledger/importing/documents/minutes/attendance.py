@@ -1,4 +1,10 @@
-"""Who came to a cluster's meeting (thành phần dự họp) and who chaired it, by its minutes."""
+"""Read attendance (thành phần dự họp), the chair and nominations from a cluster's minutes.
+
+`roll_in` parses sentences such as «Có mặt 02/03 đơn vị, vắng: Thôn Trung» (2 of 3 units
+present, Thôn Trung absent). `meeting_rows` uses the result as the default answer to one
+question per unit, and turns the answers into form fields. An answer is `YES` (present), `NO`
+(absent), `_UNSTATED`, `_UNCLEAR`, or the nominated awards, each as «+CODE».
+"""
 
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
@@ -21,12 +27,15 @@ from ledger.tables.table import TableReading
 from ledger.text.names import near_names, units_mentioned
 
 MeetingRows = dict[str, dict[str, str]]
-"""What a meeting puts into each unit's row of the table."""
+"""The form fields for attendance, chair and nominations, by unit code."""
 IN_PROSE = "in_prose"
-"""No field: marks a row whose nomination the minutes' own words state."""
+"""A marker, not a form field: the row's nomination is stated in the text of the minutes."""
 _UNSTATED, _UNCLEAR = "khong-ghi", "chua-ro"
 _FEW = 3
-"""So many answers for each unit, besides «không ghi», are all shown; more go into a list."""
+"""The most options, besides «không ghi», shown as radio buttons rather than a drop-down list.
+
+`_clauses` also uses it as the length up to which a text fragment is ignored.
+"""
 _AGREED = re.compile(r"(?<!chua )(?<!khong )\bthong nhat (?:\w+ ){0,5}diem\b|\bdiem thong nhat\b")
 _PREPARED = re.compile(r"(?<!khong )\bhop tru bi\b")
 _LABEL = re.compile(
@@ -37,7 +46,7 @@ _LABEL = re.compile(
 )
 _CHAIRED_BY = re.compile(r"(?i)\bdo ([^.;\n]{1,200}?) chủ trì")
 _NEXT_ITEM = re.compile(r"(?i)[.;]?\n[-+•–] ?(?!.*(?:\d điểm|suy tôn|đề nghị|nhất trí))")
-"""A further item of a list, but not one of the meeting's business."""
+"""The start of a bullet that continues a list, unless it is about points or nominations."""
 _END = re.compile(r"\.(?:\s|$)|\n")
 _COUNT = re.compile(
     r"(?i)^\W*(?:(?:có|đầy|đủ|đại diện(?= \d+ ?/)) )*(\d{1,3})"
@@ -54,7 +63,7 @@ _NONE_AWAY = re.compile(
 )
 _BUT = re.compile(r"(?i)\b(?:trừ|thiếu)\b")
 _OTHER = re.compile(r"(?i)điểm|suy tôn|đề nghị|nhất trí|chủ trì|nội dung")
-"""Tells a sentence that names a unit from a further line of a list."""
+"""Words that mark a sentence as another topic, not a continuation of an attendance list."""
 _AND = re.compile(r"[,;]| và ")
 
 
@@ -65,7 +74,7 @@ class Roll(NamedTuple):
     came: int | None = None
     chair: str | None = None
     is_unclear: bool = False
-    """They speak of attendance in words that do not tell the units."""
+    """Whether the minutes mention attendance, but it is unclear which units came."""
 
 
 def roll_in(lines: Sequence[str], units: Mapping[str, str]) -> Roll:
@@ -123,14 +132,17 @@ def members_at(table: TableReading, choices: Choices) -> Mapping[str, str]:
 
 
 def _accept_former(table: TableReading, form: FilledForm, former: Mapping[str, str]) -> None:
-    """Let a script still answer that a unit which has left did not come; nobody is asked that."""
+    """Accept an answer that a former member was absent. Only scripts give it; no page asks."""
     for unit, name in former.items():
         if f"{DEFAULT}hop-{unit}" in dict(table.answers.chosen):
             form.ask(table, f"hop-{unit}", name, dict.fromkeys((NO, _UNSTATED), "Đã rời cụm, khối"))
 
 
 def _clauses(text: str, units: Mapping[str, str]) -> tuple[dict[str | None, list[str]], bool]:
-    """Return what follows each kind of label, and whether more is said of who came than that."""
+    """Return the text after each label («absent», «present», «chair»), grouped by label.
+
+    The second result is true if the text says more about attendance than these clauses hold.
+    """
     clauses: dict[str | None, list[str]] = {"absent": [], "present": [], None: []}
     clauses["chair"], labels = _CHAIRED_BY.findall(text), [*_LABEL.finditer(text)]
     is_cut = bool(_AWAY.search(_LABEL.sub("", _NONE_AWAY.sub("", text))))
@@ -164,7 +176,10 @@ def _member_count_doubts(lines: Sequence[str], members: int) -> list[str]:
 def _read_nominees(
     table: TableReading, form: FilledForm, names: Mapping[str, str], awards: Mapping[str, str]
 ) -> tuple[dict[str, list[Nominee]], dict[str, list[str]]]:
-    """Return what the prose says of each member, and the awards of names that were asked."""
+    """Return the nominees found in the text, and the award codes resolved by asking, both by unit.
+
+    The user is asked which unit is meant by each name that matches no member.
+    """
     preview = table.answers.preview
     paragraphs = paragraphs_of(preview.sheets.values() if preview else table.sheets.sheets)
     nominees: dict[str, list[Nominee]] = {}
@@ -213,7 +228,10 @@ def _ask_about_unit(
 def _nomination(
     form: FilledForm, name: str, levels: Mapping[str, str], *, is_told: bool
 ) -> dict[str, str]:
-    """Say for what a unit is nominated, and return that part of its row."""
+    """Add a preview note on a unit's nominations, and return their form fields.
+
+    `is_told` is whether the text of the minutes names the unit as a nominee.
+    """
     if levels or is_told:
         award_names = ", ".join(levels.values()) or "không ghi, dù biên bản có nêu"
         form.read.append(f"suy tôn {name}: {award_names}")
@@ -277,7 +295,7 @@ def meeting_rows(
     """Ask who came, who chaired and who is nominated; return the fields of each unit's row.
 
     `attendance_field` is the field that marks a unit as present; empty if no meeting is recorded.
-    None: the minutes speak of absent units or of awards that nobody has identified yet.
+    Return None if the user must first say which units were absent, or which award is meant.
     """
     rules = choices.rules
     names = members_at(table, choices)

@@ -1,4 +1,7 @@
-"""What the council's minutes (biên bản họp Hội đồng) say in prose: day, attendance and votes."""
+"""Read the date, attendance and votes from the council's minutes (biên bản họp Hội đồng).
+
+A ruling is the passage in which the council decides a unit's dispute over its points.
+"""
 
 from collections.abc import Iterable, Sequence
 from datetime import date
@@ -39,9 +42,9 @@ _OF_A_VOTE = re.compile(
     r"\b(?:ket qua|bieu quyet|bo phieu|phieu|hoi dong|thanh vien|uy vien|co mat|du hop|tan thanh"
     r"|dong y|nhat tri|y kien|ty le|dat|khong|co|va|voi|\d+)\b"
 )
-"""The words of a sentence that only gives a vote."""
+"""Voting vocabulary. A sentence with no other words reports the vote on the previous one."""
 _OPENING = 60
-"""The letters of a sentence that hold its own day; a later one is that of a cited paper."""
+"""How many leading characters are searched for the date. A later date is a cited document's."""
 _ITEM = re.compile(r"(?:\d{1,2}|[IVX]+)[.)] ")
 RULING = re.compile(r"\b(?:kien nghi|khieu nai|y kien khac nhau|khong (?:nhat tri|dong y) voi)\b")
 
@@ -54,9 +57,9 @@ def is_minutes(head: TableHead) -> bool:
 
 
 def day_held(head: TableHead) -> date | None:
-    """Return the session's day from the title of its conclusions, or from their first sentence.
+    """Return the meeting's date, from the title of its conclusions or their opening sentence.
 
-    They are signed later.
+    The document's own date is not used, because it is signed later. None if no date is found.
     """
     if not is_minutes(head):
         return None
@@ -78,7 +81,10 @@ def attendance_in(lines: Iterable[str]) -> dict[str, str]:
 
 
 def ruling_on(lines: Sequence[str], author: str) -> list[str]:
-    """Return the paragraphs on a unit's disagreement, with those that go on with a numbered one."""
+    """Return the paragraphs about the dispute raised by the unit named `author`.
+
+    If such a paragraph is a numbered item, the paragraphs that continue the item are included.
+    """
     ruling, goes_on = list[str](), False
     for line in lines:
         is_own = bool(RULING.search(plain(line)) and units_mentioned(line, {"": author}))
@@ -90,9 +96,9 @@ def ruling_on(lines: Sequence[str], author: str) -> list[str]:
 
 
 def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
-    """Return the fields of the vote on a unit's disagreement, if just one vote can be meant.
+    """Return the ballot fields of the vote on a unit's dispute; empty if the vote is ambiguous.
 
-    Empty if it is rejected: the words do not tell on which side «đồng ý» then counts.
+    Also empty if the dispute is rejected, because «đồng ý» (agree) could then mean either side.
     """
     ruling = " ".join(ruling_on(lines, author))
     members = attendance_in(lines).get("members")
@@ -104,7 +110,7 @@ def vote_on_ruling(lines: Sequence[str], author: str) -> dict[str, str]:
     index = next(n for n, sentence in enumerate(sentences) if _FOR.search(sentence))
     is_bare = not _OF_A_VOTE.sub("", plain(sentences[index])).strip()
     motion = sentences[index - 1] if index and is_bare else sentences[index]
-    # An award in brackets is only a ground, unless the vote stands with it.
+    # Drop bracketed asides, which may cite an award as a reason, unless they contain the vote.
     motion = re.sub(r"\([^()]*\)", lambda aside: aside[0] if _FOR.search(aside[0]) else "", motion)
     if not _UPHELD.search(motion) or _AWARDS.search(motion):
         return {}

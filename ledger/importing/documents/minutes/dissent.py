@@ -45,7 +45,7 @@ def dissenting(paragraph: str) -> list[str]:
 
 
 class Dissent:
-    """What the prose of a paper says against its table."""
+    """The objections to a table of scores that the surrounding text records, by unit."""
 
     def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
         """Put the prose into the preview, and point out a dissent that names no unit."""
@@ -69,9 +69,10 @@ class Dissent:
                 form.doubts.append(f"không rõ đơn vị nào có ý kiến, nên sổ không ghi: «{says}»")
 
     def words_of(self, unit: str, notes: Iterable[str]) -> str:
-        """Return the paper's words on a unit's dissent: in its prose, or in the unit's notes."""
+        """Return the text of a unit's objection, from the prose and from the unit's `notes`."""
         from_notes = (says for note in notes for says in dissenting(note))
         passages = [*dict.fromkeys((*self._said[unit], *from_notes))]
+        # Drop each passage that is contained in a longer one.
         longest = (text for text in passages if sum(text in other for other in passages) == 1)
         return " ".join(text.lstrip("-+•– ") for text in longest)
 
@@ -82,9 +83,10 @@ class Dissent:
         leaves: Mapping[str, Leaf],
         figures: Mapping[str, Decimal | None],
     ) -> list[str]:
-        """Ask on which criteria a unit does not agree; those that were cut are offered first.
+        """Ask which criteria a unit disputes, and return their codes.
 
-        The one cut against which the paper plainly sets the unit stands until it is changed.
+        Criteria on which it lost points are offered first. If the text `says` clearly objects
+        to exactly one of those, that one is the default answer.
         """
         name, card = self._choices.names_of_units[unit], self._choices.card_with_groups(unit)
         unit_leaves = self._choices.leaves_of(unit)
@@ -105,7 +107,7 @@ class Dissent:
             and figure < own_points
         }
         if losses.keys() - {TOTAL_LINE} and not council_points.get(rest_of(TOTAL_LINE)):
-            losses.pop(TOTAL_LINE, None)  # its criteria and groups have the cuts
+            losses.pop(TOTAL_LINE, None)  # its criteria and groups explain the whole loss
         cuts = {
             code: f": tự chấm {viet(own_points)}, còn {viet(left)}"
             for code, (own_points, left) in losses.items()

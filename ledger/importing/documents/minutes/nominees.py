@@ -1,8 +1,9 @@
-"""Find in the prose of a cluster's minutes whom it nominates (suy tôn), and for which award.
+"""Find in the text of a cluster's minutes which units it nominates (suy tôn), for which award.
 
-The award stands before the names, after them, or in a heading above a list. What is found only
-presets the answers of the minutes' form. A list is names joined by separators only; any other unit
-in its sentence gets no award, so the form asks about it.
+The award may come before the names, after them, or in a heading above a list, as in «Đề nghị
+tặng Giấy khen cho: 1. Thôn Đoài». The result only sets the default answers of the minutes'
+form. Only names joined by separators count as a list. Any other unit in the sentence gets an
+empty `level` (award code), so the form asks about it.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -68,14 +69,14 @@ _WITHDRAWN = re.compile(r"(?i)\b(?:rút|bị loại|hoặc|nếu)\b")
 _RECEIVES = re.compile(r"(?i)(?: (?:được|đề nghị|xét|nhận|tặng|thưởng|danh hiệu)){1,6}\W*$")
 _ASKS_TO_GIVE = re.compile(r"(?i)\b(?:đề nghị|đề xuất)\b.*\btặng\b")
 _LONGEST = 600
-"""An award must stand within so many letters of its sentence; the work on them is not linear."""
+"""How many characters of a sentence are parsed, because the patterns take superlinear time."""
 _PARTS_OF_NAME = 3
-"""«Sở Văn hóa, Thể thao và Du lịch» has three."""
+"""The most parts that separators can split one name into: «Sở Văn hóa, Thể thao và Du lịch»."""
 _TELLS = re.compile(
     r"(?i)\b(?:hội nghị|cuộc họp|biên bản|đề nghị|giới thiệu|làm|là|giao|nhất trí|thống nhất"
     r"|phát biểu|ý kiến|thư ký|chủ trì|không|sẽ|báo cáo|trách nhiệm)\b"
 )
-"""Words of a sentence, which no name in a list has."""
+"""Words that show a text to be a statement rather than a name."""
 _COUNT = re.compile(
     r"(?i)(?<![/\d])(\d{1,2}) (?:đơn vị|tập thể)(?! (?:nhất trí|đồng ý|tán thành|có mặt|dự))"
     r"|^\W*\((\d{1,2})\)"
@@ -85,13 +86,16 @@ _BRACKETS = re.compile(r"\([^()]*\)")
 
 
 class Nominee(NamedTuple):
-    """A name in the minutes. `unit` is empty if it is no member's, `level` if that is not clear."""
+    """A name found in the minutes.
+
+    `unit` is empty if the name matches no member; `level` is empty if the award is unclear.
+    """
 
     name: str
     unit: str
     level: str
     says: str
-    """The words that name it."""
+    """The quotation from the minutes that contains the name."""
 
     @property
     def is_for_award(self) -> bool:
@@ -110,7 +114,7 @@ class NomineeList:
 
 
 def paragraphs_of(sheets: Iterable[Sheet]) -> Iterator[str]:
-    """Yield the paragraphs of a paper, headings in capitals too; a table's row is an empty one."""
+    """Yield a document's paragraphs, including headings; a table row yields an empty string."""
     for row in (row for sheet in sheets if not sheet.hidden for row in sheet.rows):
         texts = [*filter(None, map(words, row.cells or ()))]
         lines = normalize("NFC", texts[0]).split("\n") if len(texts) == 1 else [""] * bool(texts)
@@ -184,6 +188,10 @@ class _Reader:
         return _is_name(first) or bool(self._units_in(first))
 
     def _read_awards(self, clause: str, *, is_decided: bool) -> None:
+        """Pair each award in a clause with the names before or after it, and add those lists.
+
+        `is_decided` is whether the sentence opens with a verb of nominating.
+        """
         text = _AND_PERSONS.sub("", clause)
         self._open, (before, *parts) = None, self._award.split(text)
         if self._is_other_matter(text):
@@ -270,6 +278,7 @@ class _Reader:
             self._add(self._open, names if self._units_in(names) else "", clause)
 
     def _level(self, award: str) -> str:
+        """Return the code of a named award; empty if it is unknown or has another giver."""
         full_name = re.sub(r"(?i)^cờ(?! thi đua)", "Cờ thi đua", award)
         level = award_named(full_name, awards=self._awards)
         is_others = level and " của " in full_name and says_more(full_name, self._awards[level])
@@ -291,7 +300,7 @@ class _Reader:
         ]
 
     def _add(self, listing: NomineeList, text: str, says: str) -> None:
-        """Add the names in some words; one with too few votes, or a denial, is not clear."""
+        """Add the names in `text` to a list; an outvoted or denied nomination gets no award."""
         is_outvoted = any(2 * int(votes) <= int(voters) for votes, voters in _VOTES.findall(text))
         is_withdrawn = _WITHDRAWN.search(" ".join(_BRACKETS.findall(text)))
         level = "" if is_outvoted or is_withdrawn or _DENIED.search(text) else listing.level
@@ -303,7 +312,7 @@ class _Reader:
         unit_names = [plain(self._units[unit]) for unit in units]
         for item in dict.fromkeys(re.split(r"[,;]| và ", names)):
             name = _AFTER_NAME.split(_BEFORE_NAMES.sub("", item))[0].strip(" .")
-            # Of a name with «và».
+            # Splitting at «và» may have cut a known unit's name into pieces.
             is_part = any(plain(name) in unit_name for unit_name in unit_names)
             if _is_name(name) and not (is_part or self._units_in(item)):
                 listing.nominees.append(Nominee(name, "", level, says))
@@ -336,7 +345,7 @@ class _Reader:
             index += size + 1
             is_body = begins_as_body(item, self._units)
             if not name or (is_body and _is_name(item) and not self._units_in(item)):
-                continue  # a body that is no member is asked about
+                continue  # skip an organisation that is not a member; the user is asked about it
             if not unit:
                 return sure if is_body or item[:1].isupper() else sure | joined_units
             if remark and (_WITHDRAWN.search(remark) or (sure and not _PRAISE.match(remark))):
@@ -379,6 +388,7 @@ def _is_name(text: str) -> bool:
 
 
 def _count(text: str) -> int | None:
+    """Return the number of nominees that a text announces, as in «03 đơn vị», or None."""
     return next(
         (
             int(count or bracketed_count)

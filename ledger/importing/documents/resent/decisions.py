@@ -1,4 +1,8 @@
-"""A decision or a proposal on awards that is sent again. A row is one award of one unit."""
+"""Compare a re-uploaded award decision or proposal with the ledger, and plan the corrections.
+
+A row is one award of one unit, keyed by (unit, level). An entry is the events that one earlier
+command recorded. See `plan.py` for how rows are classified.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 from datetime import date
@@ -35,10 +39,11 @@ def compare(
     is_whole: bool,
     is_early: Callable[[date | None], bool],
 ) -> tuple[set[Key], dict[PaperEntry, Collection[Key]]]:
-    """Plan a file's awards, each a unit and a level.
+    """Compare the (unit, level) awards `listed` in a decision with the ledger, and update `plan`.
 
-    Return those for the act's own form, and by their entries those that other papers have granted.
-    An early decision and a late one are two papers, though they name the same units.
+    Return the keys to put into the form, and the keys that other documents have already granted,
+    by entry. `is_whole` means that every row was read, so missing rows may be voided.
+    An early decision and a late one are two documents, even if they name the same units.
     """
     rows = dict.fromkeys(listed, _row(_GRANTED))
     histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
@@ -99,7 +104,7 @@ def compare(
 def compare_proposals(
     plan: FilePlan, choices: Choices, file_keys: Sequence[Key], *, is_whole: bool
 ) -> set[Key]:
-    """Plan a file's proposals, each a unit and a level; return those for the act's own form."""
+    """Compare a file's (unit, level) proposals with the ledger; return the keys for the form."""
     histories = plan.ledger.journal.below(Award.stream_prefix(choices.season)).values()
     entries = entries_in(histories, (AwardProposed,))
     own_entries = of_paper(plan, entries, shares_a_row=lambda _: False, is_probable=lambda _: False)
@@ -146,7 +151,7 @@ def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Values]:
 
 
 def _patch(plan: FilePlan, entry: PaperEntry, added_keys: Sequence[Key], request: Known) -> None:
-    """Put the file's awards into a decision; an added one takes the place of a dropped one."""
+    """Edit a request to match the file: set changed and added awards, and remove dropped ones."""
     with_heading(plan, entry, request)
     lines = {(line["unit"], line["level"]): line for line in request["lines"]}
     granted_keys = (*(key for key in lines if key in plan.changed), *added_keys)

@@ -1,7 +1,10 @@
-"""The entries (lần ghi) that a paper has in the ledger, and the requests that correct them.
+"""Find what was recorded from a re-uploaded document, and build the requests that correct it.
 
-A correction patches the request as it is read back from the events. One that was built from the
-file anew would lose the answers of the first time.
+An entry (lần ghi) is the events of one command; a paper is the source document that they cite.
+An entry's heading (document, date and author) is compared like one more row.
+
+A correction rebuilds the original request from the events and patches it. A request built
+from the file alone would lose the answers that the user gave the first time.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -48,7 +51,7 @@ class PaperEntry:
 def entries_in(
     histories: Iterable[Sequence[AnyRecorded]], kinds: tuple[type, ...]
 ) -> list[PaperEntry]:
-    """Return the entries that have events of some kinds, with only these; the oldest first."""
+    """Group the events of the given types into entries, oldest first."""
     events: list[AnyRecorded] = []
     void: set[int] = set()
     for history in histories:
@@ -83,7 +86,11 @@ def of_paper(
     shares_a_row: Callable[[Sequence[AnyRecorded]], bool],
     is_probable: Callable[[PaperEntry], bool],
 ) -> list[PaperEntry]:
-    """Return the entries that cite, or once cited, the file's document; else the likely ones."""
+    """Return the entries that cite, or once cited, the file's document.
+
+    If none of them is valid, return the likely entries instead: those that are `is_probable`,
+    or that have the document's number and share a row with the file.
+    """
 
     def cite(events: Iterable[AnyRecorded], paper: DocumentRef | None) -> bool:
         return any(is_one_paper(paper, other) for other in {*map(paper_of, events)})
@@ -94,7 +101,7 @@ def of_paper(
     own_entries |= {
         entry for entry in entries if cite(entry.void, plan.paper) and shares_a_row(entry.void)
     }
-    # A paper's entries get its mended number one after the other.
+    # A corrected number reaches the entries one at a time, so some may still cite the old one.
     own_entries |= {
         entry
         for entry in standing
@@ -118,7 +125,10 @@ def headings(
     file_values: Mapping[str, object] = {},
     ledger_values: Callable[[Sequence[AnyRecorded]], Values] = lambda _: {},
 ) -> tuple[dict[Key, Values], dict[Key, Values], list[tuple[Key, Values]]]:
-    """Return the heading as a row for each entry: the file's, the entry's, and its former ones."""
+    """Return the entries' heading rows: as in the file, as recorded, and as in voided versions.
+
+    `file_values` and `ledger_values` add values that only this kind of file has.
+    """
     names = names_now(plan.ledger) if entries else {}
 
     def row(paper: DocumentRef | None, day: date | None, author: str | None) -> dict[str, object]:
@@ -152,10 +162,11 @@ def correction(
     whole: bool = True,
     find_papers: Callable[[Known], Mapping[str, DocumentRef]] | None = None,
 ) -> PlannedAct:
-    """Return an entry's own request, with what `patch` changes in it, to stand in its place.
+    """Return the command that replaces an entry: its original request, edited by `patch`.
 
-    `find_papers` finds the documents that the file is a copy of, if that is not the request's own
-    paper. They lose their earlier file, which says something else, unless that is a signed copy.
+    `find_papers` finds the documents that the file is a copy of; the default is the request's
+    own. Their earlier attachment is outdated and is removed, unless it is a signed copy (a PDF
+    or an image).
     """
     action, position = ACTIONS[act], entry.events[0].position
     events = entry_at(plan.ledger, position, whole=whole)
@@ -187,9 +198,10 @@ def with_annexes(
     sharing: Sequence[PaperEntry],
     rows_by_entry: Mapping[PaperEntry, Collection[Key]],
 ) -> Sequence[PaperEntry]:
-    """Return the entries that may lose rows: if a correction is asked for, all of its paper's.
+    """Return the entries that may lose rows: `sharing`, or all once a reason to correct is given.
 
-    One that shares no row with the file may be an annex, or what an earlier version had too much.
+    `sharing` are the entries that share a row with the file. Any other entry may be an annex or
+    the surplus of an earlier version, so its rows are stored in `plan.apart`.
     """
     if not (plan.reason and sharing):
         return sharing
@@ -200,7 +212,7 @@ def with_annexes(
 
 
 def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
-    """Return the acts that void an entry of which a correction leaves no row."""
+    """Return the commands that void all of an entry's events, for when none of its rows remains."""
     return [
         PlannedAct(VOID, {"position": str(event.position)}, [("reason", plan.reason)])
         for event in entry.events

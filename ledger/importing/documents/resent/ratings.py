@@ -1,4 +1,8 @@
-"""A list of party ratings that is sent again, or revised. A row is one organisation."""
+"""Compare a re-uploaded list of Party ratings with the ledger, and plan the changes.
+
+A row is one organisation. A change in the same document is a correction; a different level in
+a later document is a revision. An entry is the events that one earlier command recorded.
+"""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
@@ -29,7 +33,7 @@ from ledger.tables.headings import plain
 
 _RECORD, REVISE = "party-rating.record-all", "party-rating.revise"
 STEPS = REVISE, VOID
-"""The planned acts that are no corrections in place."""
+"""The commands that a plan may contain besides corrections that replace an entry."""
 _STATUSES = names_of(PartyRatingRecorded.model_fields["status"].annotation)
 _STATUS, _RATER, _AS_OF = "tình trạng", "nơi xếp loại", "tính đến"
 
@@ -37,7 +41,7 @@ _STATUS, _RATER, _AS_OF = "tình trạng", "nơi xếp loại", "tính đến"
 def compare(
     plan: FilePlan, levels: Mapping[str, PartyLevel], names: Mapping[str, str], *, is_whole: bool
 ) -> set[str]:
-    """Plan the levels of some organisations; return those for the act's own form."""
+    """Compare the file's levels with the ledger; return the organisations to put into the form."""
     fields = plan.stated
     rows: dict[Key, Values] = {(code,): {"": PARTY_LEVELS[level]} for code, level in levels.items()}
     histories = plan.ledger.journal.below(PartyRating.stream_prefix(plan.place["season"])).values()
@@ -91,7 +95,7 @@ def _is_revision(entry: PaperEntry) -> bool:
 def _plan_correction(
     plan: FilePlan, entry: PaperEntry, levels: Mapping[str, PartyLevel]
 ) -> PlannedAct:
-    """Return an entry's correction; a revision that the file does not bear out is taken back."""
+    """Return an entry's correction. A revision is voided if the file gives the level before it."""
     patch, lead = partial(_patch, plan, entry, levels), entry.lead
     if not _is_revision(entry):
         return correction(plan, entry, _RECORD, patch)
@@ -111,7 +115,7 @@ def _rows(events: Iterable[AnyRecorded]) -> dict[Key, Values]:
 
 
 def _heading(events: Sequence[AnyRecorded]) -> Values:
-    """Return what a rating's paper said of all its rows; a revision says only who made it."""
+    """Return an entry's heading values: rater, status and as-of date; for a revision, the rater."""
     facts = events[0].facts
     details = {
         _STATUS: _STATUSES[facts.status],
@@ -147,7 +151,7 @@ def _patch(
 def revises(
     plan: FilePlan, ask: Callable[..., str], code: str, level: PartyLevel, differs: FileDifference
 ) -> bool:
-    """Plan a revision if the file is a later paper than that of an organisation's rating."""
+    """Plan a revision if the file is later than an organisation's rating; return whether it did."""
     place = {"season": plan.place["season"], "organisation": code}
     state, file_fields = plan.ledger.state(PartyRating, *place.values()), plan.stated
     last_rating = next(r for r in reversed(state.past) if "rated_by" in vars(r.facts))

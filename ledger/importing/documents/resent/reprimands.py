@@ -1,4 +1,10 @@
-"""A list of reprimands that is sent again. A row is one document, in whichever batch it stands."""
+"""Compare a re-uploaded list of reprimands with the ledger, and plan the corrections.
+
+A row is one reprimand document, whichever monthly batch recorded it. A document has one part
+for each kind (criticism or reminder), with the units that get that kind. A copy is a part as
+recorded in one batch. A batch's heading is its date sent, its month and the list's number.
+See `plan.py` for how rows are classified.
+"""
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
@@ -42,13 +48,13 @@ _FIGURE = re.compile(r"(?i)^(?:(?!ngày)\D)*0*(\d+)")
 
 
 class ListedReprimand(NamedTuple):
-    """A document as a list has it for the units of one kind, which is None if it does not say."""
+    """One part of a document, as read from the file. `kind` is None if the file omits it."""
 
     document: DocumentRef
     kind: str | None
     units: tuple[str, ...]
     is_of_another: Callable[[], bool]
-    """Tells whether its issuer is another body than the organiser, or asks."""
+    """Returns whether the issuer is not the organiser; it may ask the user."""
 
 
 class _Copy(NamedTuple):
@@ -68,10 +74,10 @@ def compare(
     *,
     is_letter: bool,
 ) -> dict[str, Collection[str]]:
-    """Plan a file's documents, by title; return the units of those for the act's own form.
+    """Compare the `listed` documents with the ledger; return the units for the form, by title.
 
-    `month` is the one that its title names. With further documents and another month, it is
-    another list. A file that `is_letter` is itself the document, and no list.
+    `month` is the month in the file's title. A file with extra documents and another month counts
+    as another list. `is_letter` means that the file is the reprimand itself, not a list.
     """
     prefix = ReprimandBatch.stream_prefix(plan.place["season"])
     histories = plan.ledger.journal.below(prefix).values()
@@ -244,9 +250,10 @@ def _complete_parts(
     *,
     is_part: bool,
 ) -> list[ListedReprimand]:
-    """Return a listed document as a correction would store it.
+    """Return a document's parts as a correction would store them.
 
-    A kind that the list does not say stays. If the list `is_part`, so do the document's units.
+    A unit keeps its recorded kind if the file gives none. With `is_part` (the file is only part
+    of the document), the recorded set of units is kept too.
     """
     old = _kinds(ledger_parts)
     new = _kinds(file_parts)
@@ -297,7 +304,7 @@ def _by_batch(copies: Iterable[_Copy]) -> dict[int, list[_Copy]]:
 
 
 class _CorrectedPart(NamedTuple):
-    """A part as it is to be, and the code of the row that it takes over or `is_split` from."""
+    """A part after correction, and the code of the batch row that it replaces or is split from."""
 
     code: str
     part: ListedReprimand
@@ -310,9 +317,9 @@ def _assign_parts(
     targets: Sequence[ListedReprimand],
     units: Sequence[str],
 ) -> Iterator[_CorrectedPart]:
-    """Give the parts of a document to its rows in one batch; a row that gets none has no units.
+    """Match a document's corrected parts to its rows in one batch; unmatched rows lose their units.
 
-    Deductions name a row by its code, so that stays with the units that were charged.
+    Deductions refer to a row by its code, so the code stays with the units that were charged.
     """
     parts = [
         target._replace(units=its_units)
@@ -372,7 +379,10 @@ def _is_other_list(batch: AnyRecorded, number: str, day: date | None) -> bool:
 def _match_copies(
     file_papers: Mapping[str, Sequence[ListedReprimand]], copies: Sequence[_Copy]
 ) -> dict[str, list[_Copy]]:
-    """Return each document's copies: those with its number, or one alike but for number or day."""
+    """Return the recorded copies of each of the file's documents, by title.
+
+    Copies match by number, or else by being identical apart from the number or the date.
+    """
     copies_by_name = defaultdict[str, list[_Copy]](list)
     for copy in copies:
         copies_by_name[document_name(copy.paper.document)].append(copy)
@@ -398,7 +408,7 @@ def _match_copies(
 
 
 def _likenesses(parts: _Parts) -> list[Hashable]:
-    """Return what stays the same if only a document's number, or only its year, is mended."""
+    """Return two fingerprints of a document: one without its number, and one without its date."""
     subjects = frozenset(plain(part.document.subject or "") for part in parts)
     rests = day_of(parts[0].document), document_name(parts[0].document)
     return [(rest, frozenset(_kinds(parts)), subjects) for rest in rests]
@@ -411,7 +421,10 @@ def _patch(
     month: str | None,
     request: Known,
 ) -> None:
-    """Mend a batch's documents and heading. A day or month that was taken from them follows."""
+    """Edit a batch's request to have the corrected documents and heading.
+
+    A date or month that was derived from the documents' dates is derived again.
+    """
     before = {row["code"]: row for row in request["documents"]}
     rows, days = dict(before), [row["document"].date for row in before.values()]
     codes = (code for n in count(1) if (code := f"VB-{n:02d}") not in before)
@@ -429,7 +442,7 @@ def _patch(
     marks = {*(request.get("assumed") or ())} - ({"month"} if month else set())
     if request["on"] == max(days) and request.get("sent_on") in {None, max(days)}:
         request |= {"on": max(now), "sent_on": request.get("sent_on") and max(now)}
-    if "sent_on" in marks:  # a form takes any day that it is given for a stated one
+    if "sent_on" in marks:  # clear an assumed date, or the form would treat it as stated
         request["on"] = None
     was_in, is_in = ({f"{day:%Y-%m}" for day in dates} for dates in (days, now))
     if "month" in marks and was_in == {request["month"]} and len(is_in) == 1:

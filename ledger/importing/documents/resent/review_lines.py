@@ -1,4 +1,10 @@
-"""Patch a review's request with its changed lines, read against the ledger before that entry."""
+"""Patch the request of a recorded review with the scores that a re-uploaded file changes.
+
+A line is one criterion of a scorecard (`card`), and a figure is its points. A review records
+changes of points, so the new lines are computed against the ledger as it was just before the
+entry (the events of the original command). First points are the initial scores that the
+review's table gave a unit.
+"""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from decimal import Decimal
@@ -23,10 +29,10 @@ _PAPER = itemgetter("batch", "document")
 
 
 class LineReader(Protocol):
-    """The reader of a table, in an earlier ledger."""
+    """Turns a review table into request lines, against a past state of the ledger."""
 
     def stated_lines(self, unit: str, total: Decimal) -> dict[str, ReadLine]:
-        """Return all that a table of totals states of a unit."""
+        """Return all the lines that a table of totals gives for a unit, by criterion code."""
         ...
 
     def groups_of(self, unit: str) -> Collection[str]:
@@ -40,12 +46,12 @@ class LineReader(Protocol):
     def request(
         self, unit: str, lines: Mapping[str, ReadLine], now: Mapping[str, Decimal]
     ) -> Known:
-        """Return the part of a request that takes some lines from `now` to their figures."""
+        """Return the request fields that change a unit's points from `now` to those in `lines`."""
         ...
 
 
 class MendedTable(NamedTuple):
-    """A file's cards and the self-scores that it repeats, by unit, and how to read them."""
+    """A corrected file: its scorecards and `repeated` self-scores by unit, and a reader factory."""
 
     cards: Mapping[str, ReadCard]
     repeated: Mapping[str, ReadCard]
@@ -60,7 +66,7 @@ def is_self_score(recorded: AnyRecorded) -> bool:
 def with_lines(
     plan: FilePlan, entry: PaperEntry, table: MendedTable, keys: Sequence[Key], request: Known
 ) -> None:
-    """Patch the request's lines with these keys; a key without a criterion drops its unit."""
+    """Update `request` for the (unit, criterion) `keys`; a unit alone removes all its scores."""
     past, season = Past(plan.ledger), plan.place["season"]
     past.before = entry.events[0].order
     reader, rows = table.reader(past.ledger), {row["unit"]: row for row in request["table"]}
@@ -96,7 +102,7 @@ def with_lines(
                 lines[unit, code] = _with_reason(adjustments[code], old.get("reason"), unit, reader)
                 if is_locked and old.get("documents"):  # a locked line keeps citing its papers
                     lines[unit, code]["documents"] = old["documents"]
-            elif old and is_locked:  # a locked cut cannot go, so it comes to nothing
+            elif old and is_locked:  # a locked deduction cannot be removed, so make it zero
                 points = targets[code].figure if code in groups and code in targets else old["seen"]
                 old |= {"points": before.get(code, points), "reason": _NO_CUT}
                 old["seen"] = before.get(code, old["seen"])
@@ -135,7 +141,7 @@ def _with_reason(line: Known, earlier: str | None, unit: str, reader: LineReader
 
 
 def _with_first(row: Known, card: ReadCard | None, codes: Sequence[str]) -> dict[str, Decimal]:
-    """Mend the first points that a table gave a unit; return them."""
+    """Correct the initial scores in a unit's row from `card`; return all of them, by criterion."""
     first = {line["criterion"]: line for line in row["first"]}
     figures = {code: line["points"] for code, line in first.items()}
     for code in codes:

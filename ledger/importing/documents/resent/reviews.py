@@ -1,6 +1,9 @@
-"""A cluster's review that is sent again. A row is one criterion of one unit, or its total.
+"""Compare a cluster's re-uploaded review with the ledger, and plan the corrections.
 
-Figures that a review left as they were have no events, so its rows are the cards just after it.
+A row is one criterion (`line`) of one unit, the unit's total, or a nomination. An entry is the
+events that one earlier command recorded. Points that a review left unchanged have no events,
+so an entry's rows are read from the scorecards as they were just after it. The roll (who was
+absent, who chaired) is compared as part of the heading. See `plan.py` for the classification.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -51,16 +54,16 @@ _STEPS = (*_MOVES, SelfScoreSubmitted, ReviewOpened, ReviewCompleted, ScoresAgre
 _POINTS, _REASON, _OWN = "", "lý do", "điểm tự chấm"
 _ABSENT, _CHAIR = "vắng", "chủ trì"
 _NOMINATED = "suy tôn"
-"""Begins the key of a nomination, which goes on with unit and award. No unit's code has a space."""
+"""The first part of a nomination's key, before unit and award. Its space sets it off from units."""
 _AT, _ASSUMED = frozenset({"at_preparatory", "at_conference"}), "attendance_assumed"
 _UNFINISHED = frozenset({CardStage.SUBMITTED, CardStage.REVIEW})
 
 
 class ResentReview:
-    """The entries of a cluster's table, beside the cards that a file has."""
+    """Compares the recorded entries of a cluster's review with the scorecards in a file."""
 
     def __init__(self, plan: FilePlan, choices: Choices, meeting: MeetingRows) -> None:
-        """Read the cluster's cards and meetings; `meeting` is what the file says of its own."""
+        """Load the cluster's entries. `meeting` is the file's attendance and nominations."""
         self._came = {u for u, row in meeting.items() if row.keys() & _AT and _ASSUMED not in row}
         self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
         self._plan, self._names, season = plan, choices.names_of_units, choices.season
@@ -92,9 +95,10 @@ class ResentReview:
     def compare(
         self, rows: Mapping[Key, Values], kind: str, *, is_whole: bool, listed: Collection[str]
     ) -> set[str]:
-        """Plan a file's rows; return the units that its paper has entered already.
+        """Compare the file's rows with the ledger; return the units already recorded from it.
 
-        `kind` is as `kind_of` gives it. `is_whole`: the file lists every line, not only changes.
+        `kind` is as in `kind_of`, and `listed` are the units in the file. `is_whole` means that
+        the file lists every criterion, not only the changed ones.
         """
         plan = self._plan
 
@@ -154,7 +158,7 @@ class ResentReview:
 
     @property
     def planned_nominations(self) -> set[Key]:
-        """Return unit and award of the nominees that stay out of the act's own form."""
+        """Return the (unit, award) nominations that the plan handles, to keep out of the form."""
         plan = self._plan
         waiting = plan.added if plan.gone & self._of_nomination.keys() else set()
         is_held = plan.corrects or plan.unanswered
@@ -177,7 +181,10 @@ class ResentReview:
         return ""
 
     def correct(self, table: MendedTable) -> None:
-        """Plan the corrections. On a locked card, number and figures cannot change in one."""
+        """Plan separate corrections for an entry's heading, points and nominations.
+
+        On a locked scorecard, one correction cannot change both document number and points.
+        """
         plan = self._plan
         for entry in (entry for entry in self.own if entry.events and plan.corrects):
             if entry.head in plan.changed:
@@ -268,6 +275,7 @@ class ResentReview:
         return rows
 
     def _moves(self, events: Sequence[AnyRecorded]) -> Iterator[tuple[Key, Values]]:
+        """Yield the key, new points and reason of each event that changes a criterion's points."""
         for event in (event for event in events if isinstance(event.facts, _MOVES)):
             key = Scorecard.part(event.stream, "unit"), event.facts.criterion
             yield key, {_POINTS: event.facts.after, _REASON: vars(event.facts).get("reason")}
@@ -314,7 +322,7 @@ def row_of(line: ReadLine, self_score: ReadLine | None = None) -> Values:
 
 
 def kind_of(entry: PaperEntry) -> str:
-    """Return the meeting whose minutes an entry is; empty for a mere review."""
+    """Return "tong-ket" for a year-end meeting, "thong-nhat" for an agreement; else empty."""
     meeting_kinds = {r.facts.kind for r in entry.events if isinstance(r.facts, MeetingHeld)}
     if MeetingKind.YEAREND in meeting_kinds:
         return "tong-ket"
@@ -326,7 +334,7 @@ def kind_of(entry: PaperEntry) -> str:
 
 
 def _prepare_and_patch(entry: PaperEntry, patch: Callable[[Known], None], request: Known) -> None:
-    """Patch a table's request, after giving each line its own papers and the figure that it saw."""
+    """Give each line of a request its own documents and `seen` points, then apply `patch`."""
     paper = paper_of(entry.lead)
     for line in request["lines"]:
         documents = line["documents"] or request["documents"]

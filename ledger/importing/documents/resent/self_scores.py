@@ -1,4 +1,7 @@
-"""Self-scores that are sent again: a typo, or a new submission. A row is a unit's criterion."""
+"""Compare re-uploaded self-scores with the ledger: a change is a typo or a new submission.
+
+A row is one criterion (`line`) of one unit's scorecard (`card`). See `plan.py`.
+"""
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
@@ -19,10 +22,10 @@ _ACT = "cluster.submit-scores"
 
 
 def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> set[str]:
-    """Plan the cards that the file's author has copied into the ledger before.
+    """Compare the scorecards that the uploader's organisation earlier entered for the units.
 
-    Return the units that stay out of the act's own form. What a unit sends itself, sends after its
-    card was returned, or scores under other criteria is a new submission, and is not asked about.
+    Return the units to keep out of the form. Scores that a unit submitted itself, that follow a
+    returned scorecard, or that use other criteria are a new submission, and are not compared.
     """
     rows: dict[Key, Values] = {}
     ledger_rows: dict[Key, Values] = {}
@@ -44,7 +47,7 @@ def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> 
             former += (row for r in last.void for row in _rows(unit, r, codes))
     differing = {key[0] for key in rows if rows[key] != ledger_rows.get(key)}
     plan.labels[NEW] = "Đơn vị gửi lại điểm tự chấm: ghi là lần gửi mới"
-    if plan.stated.get("reason") and not plan.reason:  # only a new submission is asked for that
+    if plan.stated.get("reason") and not plan.reason:  # only a new submission has this field
         plan.stated = {ANSWER: NEW, **plan.stated}
     plan.compare(
         rows,
@@ -91,8 +94,11 @@ def _rows(
 def _patch(
     unit: str, submission: AnyRecorded, lines: Mapping[str, Mapping[str, str]], request: Known
 ) -> None:
-    """Put the file's figures into one unit's self-score; the act names the unit in its lines."""
-    # A locked card is corrected only by a paper; where none was cited, the file is that.
+    """Put the file's values into the request of one unit's self-score.
+
+    The request names the unit in its lines, so its on-behalf-of fields are cleared.
+    """
+    # Correcting a locked scorecard needs a cited document. If there was none, cite the file.
     paper = request.get("document") or request["source"] or DocumentRef(printed="Bảng tự chấm điểm")
     request |= {"document": paper, **dict.fromkeys(("on_behalf_of", "represented", "source"))}
     request["lines"] = [{**line, **lines.get(line["criterion"], {})} for line in request["lines"]]

@@ -1,4 +1,7 @@
-"""A verification that is sent again. A row is a line that it changed on one unit's card."""
+"""Compare a re-uploaded verification of scores with the ledger, and plan the corrections.
+
+A row is a criterion (`line`) that the verification changed on one unit's scorecard.
+"""
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from decimal import Decimal
@@ -29,9 +32,9 @@ def compare(
     *,
     is_whole: bool,
 ) -> Collection[Key]:
-    """Plan a file's figures, by unit and criterion; return the lines to keep out of its own form.
+    """Compare the file's points (by unit and criterion); return the keys to keep out of the form.
 
-    Lines that its document has not changed yet are left to that form.
+    Criteria that this document has not changed before are left to the form.
     """
     histories = plan.ledger.journal.below(Scorecard.stream_prefix(plan.place["season"])).values()
     own_entries = of_paper(
@@ -58,7 +61,7 @@ def compare(
         may_be_new=True,
     )  # fmt: skip
     for entry, keys in lines.items() if plan.corrects else ():
-        # A locked card cannot lose a line by a correction, so that line is taken back.
+        # A correction cannot remove a line from a locked scorecard, so void its event instead.
         undone_events = [event for event in entry.events if _is_undone(plan, event, file_points)]
         plan.acts += taking_back(plan, PaperEntry(undone_events))
         if (keys.keys() - _lines(undone_events).keys()) & plan.changed:

@@ -1,4 +1,9 @@
-"""Read the scores in a file as one card for each unit, for self-scores and for reviews."""
+"""Read the scores in a file into one scorecard (`card`) per unit, for self-scores and reviews.
+
+A line is one criterion on a scorecard, and its figure is its points. A leaf is a criterion
+that is scored directly. A layer says which columns to read: the self-score (`OWN`), the
+cluster's review (`REVIEWED`), or the self-score that a review's table repeats (`REPEATED`).
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
@@ -58,12 +63,12 @@ class ReadCard:
     leaves: Mapping[str, Leaf]
     lines: dict[str, ReadLine] = field(default_factory=dict)
     paper: str = ""
-    """Kind, number and day of its sheet, if that has a number."""
+    """The citation of its sheet (kind, number and date), if the sheet has a document number."""
     sheet: str = ""
     day: date | None = None
-    """That of the dateline on its sheet."""
+    """The date in its sheet's dateline."""
     is_stopped: bool = False
-    """A cell of it cannot be used. No line goes on, as a missing deduction would count as none."""
+    """Whether a cell is unusable. No line is then recorded, as a lost deduction would read as 0."""
     own_total: Decimal | None = None
     """The total of the self-score, if a review repeats it without its lines."""
     is_from_ledger: bool = False
@@ -80,7 +85,7 @@ class ReadCard:
         return [code for code in self.leaves if code not in self.lines and code != TARIFF_LINE]
 
     def says(self) -> Iterator[str]:
-        """Yield what was read of it, in words."""
+        """Yield preview notes: the number of criteria read and their sum, then those missing."""
         many = f"{len(self.lines)} trên {len(self.lines) + len(self.missing)} tiêu chí"
         yield f"{many}, cộng lại {viet(self.total)} điểm"
         if missing := self.missing:
@@ -95,9 +100,9 @@ def line_of(points: Decimal, note: str = "") -> ReadLine:
 def read_cards(
     table: TableReading, choices: Choices, unit: str, layer: str = OWN
 ) -> dict[str, ReadCard]:
-    """Return the scores in a file by unit; a form that names no unit is that of `unit`.
+    """Return one layer of a file's scores, by unit. Scores that name no unit belong to `unit`.
 
-    Ask for REPEATED after REVIEWED: it adds to what the preview says about the review.
+    Read `REPEATED` after `REVIEWED`, because it adds to the review's preview.
     """
     scores, preview = _scores(table, choices, unit, layer), table.answers.preview
     sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
@@ -145,9 +150,10 @@ def read_cards(
 
 
 def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) -> set[str]:
-    """Return the units that errors concern: by their cell, or else their row, column or sheet.
+    """Return the units that errors affect, located by cell, or else by row, column or sheet.
 
-    A question holds back the whole file anyway, and blank points are asked for in the form.
+    Questions are ignored because they block the whole file, and blank points because the form
+    asks for them. `alone` is the owner of rows that name no unit.
     """
     owners = defaultdict[tuple[str, int, str], set[str]](set)
     for row in rows:
@@ -165,9 +171,9 @@ def _units_at(faults: Iterable[FileFault], rows: Iterable[FileRow], alone: str) 
 
 
 def _possible_owners(scores: FileTable) -> set[str]:
-    """Return the units to which rows without a known unit may belong: those that lack their lines.
+    """Return the units that may own rows with an unknown unit, because they lack those criteria.
 
-    Rows under one readable name go together, so a stranger's whole card stops nobody.
+    Rows under one legible name are taken together, so an outsider's full scorecard blocks nobody.
     """
     wrong = {(f.sheet, f.line): f for f in scores.faults if f.column == "unit" and not f.question}
     lines = defaultdict[tuple[str, str], set[str]](set)
@@ -242,7 +248,7 @@ def _left_by_both(remarks: Iterable[str], others: Iterable[str]) -> list[str]:
 
 
 def _rows_meant(scores: FileTable, choices: Choices, layer: str) -> Iterator[FileRow]:
-    """Yield the rows that say something. A blank one does so only in a whole self-score."""
+    """Yield the rows to read. Blank rows count only in a self-score or a full repeat of one."""
     for unit, rows in scores.rows_by("unit").items():
         filled_rows = [row for row in rows if row["points"] is not None or row.broken]
         leaves = choices.leaves_of(unit) if unit and layer == REPEATED else {}

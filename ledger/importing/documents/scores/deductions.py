@@ -1,6 +1,11 @@
-"""Share a table's cells among the reprimands that their notes cite (trừ điểm theo văn bản).
+"""Attribute a table's deductions to the reprimands that its notes cite (trừ điểm theo văn bản).
 
-A review and a verification ask the same: on which line a paper was deducted, and by how much.
+A review or verification may lower a criterion (`line`) from 10 to 7 points and note «trừ 2 điểm
+theo văn bản 45/UBND». That is a 2-point deduction for the reprimand and a 1-point adjustment.
+The user confirms on which criterion each reprimand was deducted, and by how much.
+
+Here a paper is a reprimand document, a figure is a criterion's points, and a cut is the points
+that the table takes off. A reprimand is applied once the ledger has deducted it.
 """
 
 from collections import Counter
@@ -35,7 +40,7 @@ _DENIED = re.compile(r"\b(?:khong|chua) (?:bi|co|tru|tinh)\b")
 
 
 class PaperShare(NamedTuple):
-    """What a paper costs in a cell. `included`: the line's figure has that already."""
+    """One reprimand's deduction in a cell. `included`: the ledger's points already reflect it."""
 
     paper: ReprimandTold
     amount: Decimal
@@ -48,17 +53,18 @@ class PaperShare(NamedTuple):
 
     @property
     def fields(self) -> dict[str, str]:
-        """Return it as a row of a form."""
+        """Return the form fields that apply the reprimand."""
         place = {"batch": self.paper.batch, "document": self.paper.code}
         return place | {"batch_season": self.paper.season, "amount": viet_whole(self.amount)}
 
 
 @dataclass
 class NotedCell:
-    """A line that a table takes from `was` to `figure`, with the papers that it deducts.
+    """A criterion that a table changes from `was` to `figure`, with the reprimands it deducts.
 
-    `rest` is the figure before these take their points: the step to it is an adjustment, which
-    cites the `numbers`. `for_other`: that raises the line, and returns no paper's points.
+    The change is an adjustment from `was` to `rest`, which cites the document `numbers`, followed
+    by the deductions in `shares`. `for_other` means that the adjustment raises the points for a
+    reason other than refunding a reprimand.
     """
 
     code: str
@@ -67,11 +73,11 @@ class NotedCell:
     figure: Decimal
     note: str
     name: str
-    """The line in a sentence."""
+    """The criterion's name for use in messages."""
     held: Decimal
-    """What applied papers hold of the line for certain."""
+    """The minimum that reprimands already applied have deducted on this criterion."""
     returned: Decimal = NOTHING
-    """What the note gives back to these."""
+    """The part of those deductions that the note refunds."""
     is_rows: bool = False
     """Whether the note is that of the unit's row, which other cells have too."""
     shares: list[PaperShare] = field(default_factory=list)
@@ -85,7 +91,7 @@ class NotedCell:
 
     @property
     def room(self) -> Decimal:
-        """What the table's figure lacks of full points, and no applied paper holds."""
+        """The points below the maximum that no applied reprimand accounts for."""
         return self.leaf.full - self.figure - self.held
 
     @property
@@ -95,13 +101,13 @@ class NotedCell:
 
     @property
     def rest(self) -> Decimal:
-        """The figure from which the papers' amounts lead to the table's."""
+        """The points before the reprimands in `shares` are deducted."""
         rest = self.figure + sum(share.amount for share in self.shares if not share.included)
         return min(rest, max(self.was + self.returned, self.figure)) if self.is_at_floor else rest
 
     @property
     def says(self) -> str:
-        """The line as an answer."""
+        """The label of this cell as an option in a question."""
         figure = viet(self.figure)
         moves = f"từ {viet(self.was)} còn {figure}" if self.cut > 0 else f"{figure}, đã trừ rồi"
         label = {TARIFF_LINE: "điểm trừ", TOTAL_LINE: self.name}.get(self.code, self.code)
@@ -109,14 +115,14 @@ class NotedCell:
 
     @property
     def fields(self) -> dict[str, str]:
-        """Return what the line's own row says of papers."""
+        """Return the adjustment's form fields that refer to reprimands."""
         return {"cited_numbers": "; ".join(self.numbers), "for_other": "1" * self.for_other}
 
 
 class Deductions:
-    """Asks about the reprimands in one unit's cells, and says what it takes them to be.
+    """Asks which reprimands one unit's cells deduct, and notes the result in the preview.
 
-    `in_steps`: a cell becomes several events, so it can raise the line and deduct as well.
+    With `in_steps`, a cell becomes several events, so it can both raise the points and deduct.
     """
 
     def __init__(
@@ -134,9 +140,9 @@ class Deductions:
         now: Mapping[str, Decimal | None],
         reason: str = "",
     ) -> dict[str, NotedCell] | None:
-        """Return the cells by criterion; None if the unit has to wait for an amount.
+        """Return the cells by criterion; None if an amount is unknown or does not fit.
 
-        `reason` is the note of the unit's row, for a table whose lines have none.
+        `now` holds the current points. `reason` is the note for lines that have none.
         """
         self._papers = self._choices.reprimands_of(self._unit)
         costs = [line for paper in self._papers for line in paper.lines]
@@ -183,7 +189,7 @@ class Deductions:
         return cells
 
     def _offer_other_matter(self, cell: NotedCell) -> None:
-        """Put the act's question beside the file, if an earlier cut names a paper of a cell."""
+        """Offer a «different matter» check box if an earlier deduction cites the same reprimand."""
         places = [
             (ReprimandBatch.stream_id(paper.season, paper.batch), paper.code)
             for paper, _, is_included in cell.shares
@@ -229,7 +235,10 @@ class Deductions:
                 )
 
     def _line_of(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
-        """Ask on which line a paper is deducted; the likeliest whose note cites it is preset."""
+        """Ask on which criterion a reprimand is deducted; return its code, or `NO`.
+
+        The default is the best match among the cells whose notes cite the reprimand.
+        """
         citing = [(c, m) for c in cells if (m := self._mention(paper, c)) and m.may_cost(c.cut)]
         fits: dict[str, tuple[bool | Decimal, ...]] = {}
         for cell, mention in citing:
@@ -273,9 +282,9 @@ class Deductions:
         return code
 
     def _is_unexplained(self, cells: Sequence[NotedCell]) -> bool:
-        """Return whether the deduction line is cut without a note, and the waiting papers fit it.
+        """Return whether the penalty line has an unexplained cut that fits unapplied reprimands.
 
-        If that cut were recorded apart from them, they would later be deducted a second time.
+        If that cut were recorded on its own, the reprimands would later be deducted again.
         """
         due = [paper for paper in self._papers if paper.state == "UNAPPLIED"]
         prices = sum(reprimand_price(self._choices.rules, paper.kind) for paper in due)
@@ -283,7 +292,10 @@ class Deductions:
         return any(len(due) == 1 or cut == prices for cut in cuts)
 
     def _by_kind(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
-        """Return the only cut that says «bị nhắc nhở» without a number, if only this paper fits."""
+        """Return the criterion whose note names this kind of reprimand without a number.
+
+        An example is «bị nhắc nhở». Empty unless just one cut and one reprimand match.
+        """
         same_kind_papers = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
         bare_cuts = (cell for cell in cells if cell.cut > 0 and not read_note(cell.note).mentions)
         cuts = [
@@ -300,7 +312,7 @@ class Deductions:
         return sum((min(most, amount or most) for most, amount in limits), NOTHING)
 
     def _share(self, cell: NotedCell, papers: Sequence[ReprimandTold]) -> str:
-        """Ask the amount of each paper of a cell; return why these cannot be recorded, if so."""
+        """Ask for each reprimand's amount and set `cell.shares`; return an error, or empty."""
         if not papers:
             return ""
         cut, room = cell.cut + cell.returned, cell.room + cell.returned
@@ -344,7 +356,7 @@ class Deductions:
     def _likely_amounts(
         self, cell: NotedCell, papers: Sequence[ReprimandTold], cut: Decimal
     ) -> list[Decimal | None]:
-        """Return each paper's amount by the note, or else if the cell leaves only one likely."""
+        """Return each reprimand's likely amount, from the note or from the cut; None if unclear."""
         note = read_note(cell.note)
         mentions = [self._mention(paper, cell) for paper in papers]
         amounts = [mention.amount if mention else None for mention in mentions]
@@ -386,9 +398,10 @@ class Deductions:
         return None if amount is None else abs(amount)
 
     def _cite(self, cell: NotedCell) -> None:
-        """Ask which other papers of the note the rest of a cut is for, or a raise gives back.
+        """Ask which other documents in the note explain the adjustment; set `cell.numbers`.
 
-        A paper that the ledger lacks counts as deducted once it is recorded.
+        A decrease may be for a reprimand, and an increase may refund one. A cited reprimand that
+        the ledger lacks will count as deducted once it is recorded.
         """
         mentions, change = read_note(cell.note).mentions, cell.rest - cell.was
         question_count, stated_amounts = 0, list[Decimal | None]()
@@ -442,7 +455,7 @@ class Deductions:
             )
 
     def _report_shares(self, cell: NotedCell) -> None:
-        """Say how a cell is shared, and doubt what its figures alone do not bear out."""
+        """Note in the preview how a cell is split, and warn if the amounts exceed its cut."""
         if not cell.shares:
             return
         parts = [

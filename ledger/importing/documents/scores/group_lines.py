@@ -1,7 +1,8 @@
-"""Decide which of a paper's figures for groups and for the total have to be recorded.
+"""Decide which of a document's group subtotals and totals have to be recorded.
 
-One that the lines below it give already is left out. A changed line below a difference that no
-criterion holds needs an answer: is the change part of that difference, or a new one?
+A subtotal (`figure` of a group) that equals the sum of its criteria needs no event. One that
+differs leaves an unitemised rest: points that belong to no criterion. If a criterion in that
+group changes later, the user says whether the change itemises that rest or is a new one.
 """
 
 from collections.abc import Callable
@@ -16,9 +17,9 @@ from ledger.rulebook.unitemised import ITEMISES, inner_first, itemises_question,
 
 
 class PaperLines(NamedTuple):
-    """A paper's lines in the order in which an act sets them, on a card that knows its groups.
+    """A document's lines in the order that the command sets them: criteria, then their groups.
 
-    `now` has the points of each line just before it is set, and `seen` those before the act.
+    `now` has each line's points just before it is set; `seen`, its points before the command.
     """
 
     card: Scorecard
@@ -46,7 +47,7 @@ class PaperLines(NamedTuple):
 
 
 def paper_lines(card: Scorecard, layer: Layer, file_card: ReadCard) -> PaperLines:
-    """Return a paper's lines; one that gives all lines of a group gives the group's figure too."""
+    """Return a document's lines in order. Listing all criteria of a group implies its subtotal."""
     figures = card.figures(layer) if card.leaves else {}
     lines = {code: line for code, line in file_card.lines.items() if code not in card.groups}
     now: dict[str, Decimal | None] = {c: figures[c] for c in card.leaves if c in figures}

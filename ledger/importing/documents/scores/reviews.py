@@ -1,4 +1,13 @@
-"""Fill in a cluster's review (rà soát điểm) from its table: every step that the table shows."""
+"""Prefill a cluster's review (rà soát điểm) from its table of scores or its minutes.
+
+One table can imply several steps for each unit: enter first scores, open the review, adjust
+points, deduct reprimands, complete the review, and agree the scores, which locks them. It can
+also record a meeting. `fill` puts all of these into the cluster's shared draft form.
+
+A card is a scorecard, a line is a criterion, a figure is its points, and `own` is a self-score.
+A paper is a document; an argument `paper` is its kind, a key of `_PAPERS`. An entry is the
+events of one earlier command. To take a unit is to add its steps to the form.
+"""
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
@@ -91,7 +100,7 @@ _OF_MINUTES = re.compile(
     r"table\.\d+\.(?:at_|attendance|chaired|agreed|unsettled|dissents|nominated|points_before)"
     r"|(?:late|keep_agreed)$"
 )
-"""What another file has left of these in the draft, this paper does not bear out."""
+"""Matches the fields that only minutes fill. Values left by an earlier file are discarded."""
 
 
 def fill(
@@ -101,9 +110,9 @@ def fill(
     cells: Mapping[str, str] | None = None,
     plan: FilePlan | None = None,
 ) -> FilledForm:
-    """Return the shared sheet with the file's figures; a blank cell leaves its line as it is.
+    """Fill the shared review draft with the file's points; a blank cell changes nothing.
 
-    A table that was typed has `cells`, and no sheets.
+    `cells` is given instead of sheets when the user typed the table by hand.
     """
     is_bare = has_no_scores(table.sheets)
     has_table = cells is None and not (is_bare or prose_totals(table, choices))
@@ -201,12 +210,12 @@ def _layers(table: TableReading, choices: Choices) -> tuple[dict[str, ReadCard],
 
 
 def _layer_to_compare(card: Scorecard) -> Layer:
-    """Return the layer that a cluster's table speaks of: a locked card's is not the council's."""
+    """Return the scores to compare with: the latest while under review, else the agreed ones."""
     return Layer.COUNCIL if card.stage in TAKES else Layer.AGREED
 
 
 def _points_of(card: Scorecard) -> Mapping[str, Decimal]:
-    """Return a card's points by criterion, without the differences that are derived from them."""
+    """Return a scorecard's points by criterion, without the unitemised rests of its groups."""
     figures = card.figures(_layer_to_compare(card))
     return {code: figures[code] for code in card.leaves if code in figures}
 
@@ -275,7 +284,7 @@ class _Review:
         )
 
     def _agrees(self, paper: str) -> bool:
-        """Return whether a kind of paper agrees the scores."""
+        """Return whether this kind of document agrees, and so locks, the scores."""
         rules = self._choices.rules
         at_conference = rules.scoring.agreed and not has_meeting(rules, "PREPARATORY")
         return paper in {_AGREEMENT, _BOTH} or (paper == _CONFERENCE and at_conference)
@@ -289,9 +298,9 @@ class _Review:
         paper: str,
         meeting: MeetingRows | None,
     ) -> set[str]:
-        """Compare the table with its paper's entries; return the units that are done with.
+        """Compare the table with earlier imports of its document; return the units to skip.
 
-        An open card that still has the table's figures is left out: the paper may now agree it.
+        An unlocked scorecard that still matches the table is not skipped: it may now be agreed.
         """
         if plan is None:
             return set()
@@ -327,9 +336,9 @@ class _Review:
         return done_units
 
     def on_its_day(self, plan: FilePlan, units: Collection[str], paper: str) -> Choices:
-        """Return the choices to read on with: as of the document's day, if it arrives late.
+        """Return the ledger view to continue with: as of the document's date, if it is late.
 
-        That applies if some scorecards have events of later days; the user may append it instead.
+        It is late if some scorecards have events with later dates. The user may append it instead.
         """
         day, cards = plan.day, map(self._choices.card_of, units)
         later = [r for card in cards if day for r in card_at_day(card.past, day).later]
@@ -352,7 +361,7 @@ class _Review:
         return self._choices
 
     def _reader_in(self, plan: FilePlan, ledger: Ledger) -> _Review:
-        """Return the reader of the same table in an earlier ledger; it asks in this one's form."""
+        """Return a reader of this table against a past `ledger`, sharing this form's questions."""
         earlier = _Review(self._table, Choices(ledger, plan.by, ACTIONS[ACT], plan.place), (), "")
         for attribute in ("defaults", "doubts", "unanswered"):
             setattr(earlier.form, attribute, getattr(self.form, attribute))
@@ -360,7 +369,7 @@ class _Review:
         return earlier
 
     def stated_lines(self, unit: str, total: Decimal) -> dict[str, ReadLine]:
-        """Return all that a table of totals states of a unit."""
+        """Return all the lines that a table of totals gives for a unit, by criterion code."""
         return self._totals.lines(unit, total)
 
     def groups_of(self, unit: str) -> Collection[str]:
@@ -387,7 +396,7 @@ class _Review:
     def request(
         self, unit: str, lines: Mapping[str, ReadLine], now: Mapping[str, Decimal]
     ) -> Known:
-        """Return the part of a request that takes some lines from `now` to their figures."""
+        """Return the request fields that change a unit's points from `now` to those in `lines`."""
         card, self.fields = ReadCard(self._choices.leaves_of(unit), {**lines}), {}
         file_lines = self._paper_lines(unit, card, now)
         self._figures(unit, card, file_lines, self._cells(unit, card, file_lines) or {})
@@ -396,7 +405,7 @@ class _Review:
     def _paper_lines(
         self, unit: str, file_card: ReadCard, first: Mapping[str, Decimal | None] = {}
     ) -> PaperLines:
-        """Return a unit's lines as they are set; `first` are the points of a card that has none."""
+        """Return a unit's lines in recording order; `first` overrides the current points."""
         card = self._choices.card_with_groups(unit)
         lines = paper_lines(card, _layer_to_compare(card), file_card)
         return lines._replace(now={**lines.now, **first}, seen={**lines.seen, **first})
@@ -413,7 +422,7 @@ class _Review:
         return self._names[unit] + _LINES.get(code, f", {code}")
 
     def take_again(self, unit: str, card: ReadCard | None, self_score: ReadCard | None) -> None:
-        """Skip a unit that the paper has entered; only add a disagreement that the ledger lacks."""
+        """Handle a unit already recorded from this document: add only its unrecorded disputes."""
         self.replaced += (self._rows[unit],)
         if self_score and (difference := self._own_differences(unit, self_score)[1]):
             self.form.read.append(f"điểm tự chấm của {self._names[unit]} khác với sổ: {difference}")
@@ -423,10 +432,10 @@ class _Review:
             )
 
     def with_unchanged(self, cards: dict[str, ReadCard], paper: str) -> dict[str, ReadCard]:
-        """Return whole cards for minutes that list only the changed lines; others as they are.
+        """Complete the scorecards from the ledger, if agreeing minutes list only the changes.
 
-        A table with one whole card is no such list. One with most of all lines has more likely
-        lost a row, and one with an unread cell a change, so there the clerk has to choose this.
+        A table with a complete scorecard is not such a list. A table with most of all lines, or
+        with an unread cell, may have lost a change, so completing it is not the default answer.
         """
         if not (cards and self._agrees(paper)) or any(map(_is_whole, cards.values())):
             return cards
@@ -508,7 +517,7 @@ class _Review:
         )
 
     def take(self, unit: str, card: ReadCard, self_score: ReadCard | None, paper: str) -> None:
-        """Add the steps that the table shows for a unit, and say what it leaves."""
+        """Add the steps that the table implies for a unit, or note why it is left out."""
         choices, rules = self._choices, self._choices.rules
         name, stage = choices.names_of_units[unit], choices.card_of(unit).stage
         self.replaced += (self._rows[unit],)
@@ -591,7 +600,11 @@ class _Review:
         )
 
     def with_paper(self, meeting: MeetingRows | None, *, is_entered: bool) -> dict[str, str]:
-        """Return all fields with meeting and paper; none if only an entered meeting is left."""
+        """Add the meeting and the document's citation, and return all the fields.
+
+        Return none if `meeting` is still unanswered, or if the document `is_entered` already and
+        only its attendance is left.
+        """
         self.form.defaults.sort(key=lambda field: field.name == "minutes")  # it is asked last
         for unit, values in (meeting or {}).items():
             row = {part: says for part, says in values.items() if part != IN_PROSE}
@@ -610,6 +623,7 @@ class _Review:
         return self.fields
 
     def _put(self, unit: str, within: str = "", **values: str) -> None:
+        """Set fields in a unit's row of the form; `within` is the prefix of a nested row."""
         row = self._rows[unit]
         self.fields |= {row + GIVEN: "unit", f"{row}unit": unit}
         self.fields |= {row + within + part: value for part, value in values.items()}
@@ -667,9 +681,9 @@ class _Review:
         return False
 
     def _correction(self, unit: str, lines: Mapping[str, ReadLine], **citation: str) -> str:
-        """Return the address of a self-score's filled correction, if this role entered it.
+        """Return the URL of a prefilled correction of a self-score; empty unless this role sent it.
 
-        With `paper` it cites that one, and no longer the unit's own.
+        A `paper` keyword makes the correction cite that document instead of the unit's own.
         """
         past = self._choices.card_of(unit).past
         submission = next(r for r in reversed(past) if isinstance(r.facts, SelfScoreSubmitted))
@@ -701,7 +715,7 @@ class _Review:
         return other_lines, "; ".join(notes)
 
     def _is_as_sent(self, unit: str, self_score: ReadCard) -> bool:
-        """Return whether the ledger's self-score stands; ask if the table repeats it otherwise."""
+        """Return whether the recorded self-score is right; ask if the table's copy differs."""
         name, (other, difference) = self._names[unit], self._own_differences(unit, self_score)
         if not difference:
             return True
@@ -726,7 +740,7 @@ class _Review:
         file_lines: PaperLines,
         cells: Mapping[str, NotedCell],
     ) -> list[str]:
-        """Add the figures that differ; return the criteria that the table does not settle."""
+        """Add the points that differ from the ledger's; return the criteria still unreviewed."""
         now, form, places = file_lines.now, self.form, count()
         lacking = [c for c in card.missing if not (card.leaves[c].may_be_blank and now.get(c) == 0)]
         for index, (code, line) in enumerate(file_lines.lines.items()):
@@ -791,7 +805,7 @@ class _Review:
         *,
         is_group: bool,
     ) -> None:
-        """Add a cell's papers, each from the figure that the one before it leaves."""
+        """Add a deduction for each of a cell's reprimands, each starting where the last ended."""
         seen_points = cell.rest
         for share in cell.shares:
             row = {"criterion": cell.code, "included": "1" * share.included, **fields}
@@ -804,6 +818,7 @@ class _Review:
 
 
 def _to_review(choices: Choices) -> Tab:
+    """Return the downloadable template: a row per criterion, and each unit's current points."""
     units = {unit: _points_of(choices.card_of(unit)) for unit in choices.names_of_units}
     columns = [
         TabColumn("Mục", 8),

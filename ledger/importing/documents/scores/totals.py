@@ -1,4 +1,9 @@
-"""Read a paper that has a total for each unit, and perhaps a figure for each group of criteria."""
+"""Read a document that gives each unit's total, and perhaps subtotals for groups of criteria.
+
+A layer is the stage that a total belongs to: "own" (self-score), "review", "agreed" or
+"council"; None if the heading names none. Parts are the subtotal, bonus and penalty columns.
+A changed total is attributed to a criterion (`line`) where the stated reason allows it.
+"""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from decimal import Decimal
@@ -81,10 +86,10 @@ class TotalsTable:
         titled: str | None = None,
         is_sure: bool = True,
     ) -> dict[str, dict[str | None, Decimal]]:
-        """Return the totals by unit and layer; empty if it is no table of totals.
+        """Return the totals by unit and layer; empty if this is not a table of totals.
 
-        `titled` is the layer of a total whose heading names none. Unless it `is_sure`, a figure
-        that is not read makes it another table.
+        `titled` is the layer for a total whose heading names none. Unless `is_sure`, unread
+        numbers are taken to mean that this is another kind of table.
         """
         table, names = self._table, self.choices.names_of_units
         if sentence_totals := prose_totals(table, self.choices):
@@ -132,7 +137,7 @@ class TotalsTable:
     def _of_prose(
         self, stated_totals: Sequence[tuple[str, Decimal]]
     ) -> dict[str, dict[str | None, Decimal]]:
-        """Return the totals in a paper's sentences, without the units that have two."""
+        """Return the totals stated in sentences, leaving out units with conflicting totals."""
         totals = dict[str, dict[str | None, Decimal]]()
         for unit, total in stated_totals:
             totals.setdefault(unit, {None: total})
@@ -251,9 +256,10 @@ class TotalsTable:
     def _named_in(
         self, unit: str, card: Scorecard, note: str, total: Decimal
     ) -> dict[str, Decimal]:
-        """Return the line that a reason changes: the one that it names, or that of deductions.
+        """Return the criterion that explains a changed total, with its new points; empty if none.
 
-        The person can still put the difference on the total instead.
+        It is the one that `note` names, or else the only penalty criterion. The user may choose
+        to record the difference on the total instead.
         """
         now = card.sum(Layer.COUNCIL)[0]
         if now is None or now == total:
@@ -291,7 +297,7 @@ class TotalsTable:
         return {code: points} if is_kept else {}
 
     def of_lines(self, unit: str, card: ReadCard) -> Decimal | None:
-        """Return what a table's lines give a card that has only a total; None if one is lacking."""
+        """Return the sum of a table's lines, for a total-only scorecard; None if incomplete."""
         name, summing = self.choices.names_of_units[unit], self.choices.summing_of(unit)
         figures = {code: Decimal(0) for code, leaf in card.leaves.items() if leaf.may_be_blank}
         figures |= {code: n.figure for code, n in card.lines.items() if n.figure is not None}

@@ -17,7 +17,7 @@ CELLS = "_cells"
 """The key, in the answers of a file without content, of the typed cells as JSON."""
 PAPER = "source.printed"
 SHOWN = "shown"
-"""The cell that lists what the ledger had when the page was drawn, as `unit/criterion=figure`."""
+"""The field that lists the points shown when the page was rendered, as `unit/criterion=points`."""
 
 
 def open_cards(choices: Choices) -> dict[str, Mapping[str, Leaf]]:
@@ -55,10 +55,10 @@ def shown_now(choices: Choices) -> str:
 def typed_cards(
     choices: Choices, cells: Mapping[str, str]
 ) -> tuple[dict[str, ReadCard], dict[str, str]]:
-    """Return the cards of the units that have a figure, and the errors by cell.
+    """Return the scorecards of the units with typed points, and the errors by cell name.
 
-    A figure's cell is named `unit/criterion`, and that of a unit's reason `unit/`.
-    A figure that was left as shown is an error once the ledger has another: it would undo a change.
+    A points cell is named `unit/criterion`, and a unit's reason `unit/`. Points left as shown are
+    an error if the ledger has changed them since, because they would undo that change.
     """
     cards, faults = dict[str, ReadCard](), {}
     shown_cells = set(cells.get(SHOWN, "").split())

@@ -1,4 +1,9 @@
-"""Fill in a verification (thẩm định) from its table, which has lines or only totals."""
+"""Prefill a verification (thẩm định) from a table of points by criterion, or of totals.
+
+In a verification, the council or its secretariat checks the scores that the clusters gave.
+A card is a scorecard, a line is a criterion, a figure is its points, and a paper is a document.
+To take a unit is to add it to the form, with the lines that differ from the ledger.
+"""
 
 from collections.abc import Collection, Mapping
 from copy import deepcopy
@@ -165,10 +170,10 @@ def _separate_reading(table: TableReading, answers: Mapping[str, str]) -> TableR
 
 
 def _columns_meant(table: TableReading, choices: Choices) -> list[dict[str, str]]:
-    """Answer which column has the points: for the verified ones, and for the cluster's.
+    """Return two sets of answers: one picks the verified points' column, one the cluster's.
 
-    To the reader of tables both are reviews, so it asks. If a further column could be meant, the
-    question stays a person's.
+    The table reader sees both columns as reviews, and asks which to read. If a third column
+    could be meant, the question is left to the user.
     """
     read_cards(reading := _separate_reading(table, {}), choices, "", REVIEWED)
     answered_faults = reading.answers.preview.answered.values() if reading.answers.preview else ()
@@ -203,11 +208,11 @@ class _Verification:
         self.fields: list[tuple[str, str]] = []
         self.totals = TotalsTable(table, choices, self.form)
         self.recorded: Collection[Key] = ()
-        """The lines that this document has set otherwise; only a correction changes them."""
+        """The lines recorded from this document with other points; they need a correction."""
 
     @cached_property
     def is_councils(self) -> bool:
-        """Ask the clerk whose paper it is, once it changes points."""
+        """Return whether the council itself changed the points; a clerk is asked, once."""
         choices = self._choices
         if not choices.entered:
             return choices.role is Role.COUNCIL
