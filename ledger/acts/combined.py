@@ -127,10 +127,14 @@ class Combined:
     ) -> None:
         """Authorise the command `name` and add it as a part, in the same season and cluster.
 
-        Its errors are reported at `body_path`. Raises `NotAllowed` if the author may not submit it.
+        `arguments` are its path parameters and request fields. `body_path` is where its errors
+        are reported in the combined request. `part_mandate` replaces the combined command's
+        metadata, such as its author, for this part. Raises `NotAllowed` if the author may not
+        submit it. A request that fails validation is reported as having too many rows.
         """
         action, scope, mandate = ACTIONS[name], self._desk.scope, part_mandate or self._desk.mandate
         arguments = {"season": scope.season, "cluster": scope.cluster, **arguments}
+        # If a clerk entered the command, authorise the clerk as acting for its author's office.
         if clerk := mandate.clerk:
             body, role = mandate.by.body, mandate.by.role
             mandate = replace(mandate, by=clerk, clerk=None, on_behalf_of=body, represented=role)

@@ -34,8 +34,9 @@ from ledger.rulebook.tariffs import line_name
 
 _FOUNDERS = (DISTRICT, standing_body(BodyKind.DISTRICT, BodyKind.CITY, required=False))
 """Who founds an office's own clusters: its committee, or the standing body."""
-_FOR_ANY = standing_body(BodyKind.DISTRICT, required=False, council=True)
-_ISSUERS = (_FOR_ANY, DISTRICT, COUNCIL)
+_FOR_DISTRICT_OR_COUNCIL = standing_body(BodyKind.DISTRICT, required=False, council=True)
+"""The secretariat's right to act for the district's committee or the council, or for neither."""
+_ISSUERS = (_FOR_DISTRICT_OR_COUNCIL, DISTRICT, COUNCIL)
 """The additional rights to issue criteria under a custom regulation.
 
 If the secretariat names no other body, it issues them for the head.
@@ -47,7 +48,7 @@ _FOR_ITSELF_OR_OFFICE = standing_body(BodyKind.OFFICE, required=False)
 _OTHER_SCORERS = tuple(
     Right(role, "ledger") for role in (Role.MEMBER, Role.CITY, Role.PARTY_COMMITTEE)
 )
-"""They score only the lines that the criteria set gives to their unit or body."""
+"""More roles that may score under a custom regulation, but only the criteria assigned to them."""
 
 
 def lacks(rules: Regulation, act: str) -> str | None:
@@ -71,7 +72,7 @@ def needs_first_points(scope: Scope, act: str) -> bool:
 
 
 def rights_in(scope: Scope, act: str) -> tuple[Right, ...]:
-    """Return who may submit an act there; nobody, if the regulation does not have it."""
+    """Return the rights that allow a command in `scope`; none if its regulation lacks it."""
     return () if lacks(scope.rules, act) else holders(scope, act)
 
 
@@ -85,14 +86,14 @@ def holders(scope: Scope, act: str) -> tuple[Right, ...]:
     if SCORER in may and not rules.is_shipped:
         may = (*may, *_OTHER_SCORERS)
     if act in _PROPOSING and not rules.is_shipped:
-        may = tuple(_FOR_ANY if right.behalf else right for right in may)
+        may = tuple(_FOR_DISTRICT_OR_COUNCIL if right.behalf else right for right in may)
     if act == "criteria.issue" and not rules.is_shipped:
         may = (*may, *_ISSUERS)
     if not rules.scoring.review:
         # There are no heads or deputies. Their rights pass to the secretariat, except those about
         # their own unit, which are dropped.
         remaining_rights = (right for right in may if right.role not in LEADS or right.of != "unit")
-        substitute = _FOR_ANY if _FOR_ANY in may else STANDING_BODY
+        substitute = _FOR_DISTRICT_OR_COUNCIL if _FOR_DISTRICT_OR_COUNCIL in may else STANDING_BODY
         may = tuple(
             dict.fromkeys(
                 substitute if right.role in LEADS else right for right in remaining_rights
@@ -129,7 +130,7 @@ def present_scopes(ledger: Ledger, actor: Actor) -> tuple[Scope, ...]:
 
 
 def rights_among(scopes: Iterable[Scope], act: str) -> tuple[Right, ...]:
-    """Return who may submit an act in any of some scopes."""
+    """Return the rights that allow a command in at least one of `scopes`, without duplicates."""
     return tuple(dict.fromkeys(right for scope in scopes for right in rights_in(scope, act)))
 
 
@@ -143,19 +144,25 @@ def stages_in(rules: Regulation, act: str, default_stages: Collection[str]) -> C
 
 
 def needless_fields(rules: Regulation, act: str) -> frozenset[str]:
-    """Return the fields of an act that are about something the regulation does not have."""
-    kinds = offer_of(act).meetings
-    exists = {
+    """Return the names of the request fields that a form should omit under this regulation.
+
+    For example, `with_deputy` is pointless where clusters have no head or deputy. The result
+    may include names that the command does not have.
+    """
+    meeting_kinds = offer_of(act).meetings
+    # Maps each field to a value that is true if the regulation has what the field is about.
+    is_relevant = {
         "with_deputy": rules.scoring.review,
         "of_head": rules.scoring.review,
+        # A person's post matters only if some form of discipline or deduction is for chiefs.
         "post": "CHIEFS"
         in {*(f.who for f in rules.discipline_forms), *(t.who for t in rules.tariffs)},
         "tariff_line": line_name(rules),
         "evaluator": rules.is_shipped,
         "all_clusters": not rules.is_shipped or act != "criteria.issue",
         "meeting": (
-            (kinds != AT_PREPARATORY or agreeing_meeting(rules))
-            and (kinds != AT_CONFERENCE or has_meeting(rules, "YEAREND"))
+            (meeting_kinds != AT_PREPARATORY or agreeing_meeting(rules))
+            and (meeting_kinds != AT_CONFERENCE or has_meeting(rules, "YEAREND"))
         ),
     }
-    return frozenset(name for name, is_present in exists.items() if not is_present)
+    return frozenset(name for name, is_present in is_relevant.items() if not is_present)

@@ -1,4 +1,11 @@
-"""Demo: the end of the seven wards' year (`story.py`): the dispute, the conference, the awards."""
+"""Demo: the end of the seven wards' year (`story.py`): the dispute, the conference, the awards.
+
+Each function is one step of the demo, run on the date in its `@on`. `seeder.put` submits a
+command, given its name, its path, its author and its fields. A to G are the wards, and C
+heads their cluster. `OPEN_LAND` is the disputed criterion, I.3. Codes in brackets, such as
+(B.II.4), are clauses of the regulation. An award's `level` is its kind: a certificate of
+merit or an emulation flag, from the City or the district.
+"""
 
 from decimal import Decimal
 
@@ -20,7 +27,7 @@ DISPUTE = "YK-01"
 
 @on("2024-12-19")
 def disagreement(seeder: DemoSeeder) -> None:
-    """Raise A's disagreement on I.3: 75, not 70 (A.I.3)."""
+    """Have ward A dispute criterion I.3, claiming 75 points instead of 70 (A.I.3)."""
     seeder.put(
         "dispute.raise",
         OF_CLUSTER,
@@ -37,7 +44,10 @@ def disagreement(seeder: DemoSeeder) -> None:
 
 @on("2024-12-21")
 def preparatory_meeting(seeder: DemoSeeder) -> None:
-    """Meet with five of seven, exactly the quorum; A's I.3 remains disputed (B.II.4, A.I.3)."""
+    """Agree the scores at a meeting of five wards out of seven, which is exactly the quorum.
+
+    Ward A's criterion I.3 remains disputed (B.II.4, A.I.3).
+    """
     code = f"{STORY.code}-TRU-BI"
     seeder.put(
         "meeting.hold",
@@ -80,7 +90,10 @@ def escalation(seeder: DemoSeeder) -> None:
 
 @on("2024-12-23")
 def council_decision(seeder: DemoSeeder) -> None:
-    """Decide 73, which neither side asked for, and inform the members; A then has 938.50."""
+    """Have the council give A 73 points on the disputed criterion, and notify the wards.
+
+    Neither side asked for 73. A's total is then 938.50.
+    """
     session = "HD-2312"
     seeder.put(
         "meeting.hold",
@@ -168,7 +181,7 @@ def a_prosecution_and_a_departure(seeder: DemoSeeder) -> None:
 
 @on("2024-12-30")
 def proposals(seeder: DemoSeeder) -> None:
-    """Propose A, C and, one level lower, E."""
+    """Propose awards for A and C as nominated, and for E a lower one than it was nominated for."""
     for unit, level in ((A, "CITY_MERIT"), (C, "CITY_MERIT"), (E, "LOCAL_MERIT")):
         seeder.put(
             "award.propose",
@@ -194,7 +207,7 @@ def a_card_closed(seeder: DemoSeeder) -> None:
 
 @on("2025-01-10")
 def decisions(seeder: DemoSeeder) -> None:
-    """Grant A and C the merit of the City, and E the district's."""
+    """Grant A and C the City's certificate of merit, and E the district's."""
     for unit in (A, C):
         seeder.put(
             "award.decide",
@@ -228,7 +241,7 @@ def clean_conclusion(seeder: DemoSeeder) -> None:
 
 @on("2025-02-18")
 def late_proposal(seeder: DemoSeeder) -> None:
-    """Propose B after the deferral has ended."""
+    """Propose B's award, which was deferred while B was under inspection."""
     seeder.put(
         "award.propose",
         card(B),
@@ -280,4 +293,4 @@ def late_decision(seeder: DemoSeeder) -> None:
 
 
 AWARD_OF_B = Award.stream_id(SEASON, B)
-"""The stream of the last act."""
+"""The stream of the story's last command, by which `seed_state` sees that the story is loaded."""

@@ -150,9 +150,16 @@ class SignedEntries:
         return self._find_signer(connection).key
 
     def _find_signer(self, connection: Connection[Any]) -> KnownSigner:
+        """Ask the database which available key must sign now, and keep that key in memory.
+
+        The candidates include the key prepared for the next rotation and, with the option
+        `former`, retired keys. Raises KeyUnknown if the ledger accepts none of them; with the
+        option `recovers`, the first local key is returned instead.
+        """
         local_keys, ring = self._local_keys(), self._keyring
         if ring:
             local_keys += [*ring.waiting(), *(ring.former() if self._former else ())]
+        # The application's stored public keys let `signer` accept a key replaced by hand.
         public_keys = ring.published_apps() if ring else ()
         try:
             current = signer(connection, local_keys, {key.key_id.hex() for key in public_keys})

@@ -75,13 +75,20 @@ def act_that_records(hat: Hat, events: Sequence[AnyRecorded]) -> Action | None:
 def refill_form(
     ledger: Ledger, hat: Hat, action: Action, events: Sequence[AnyRecorded]
 ) -> Refilled:
-    """Return a command's form, filled in from the events that it recorded."""
+    """Return a command's form, filled in from its events, as the start of a correction.
+
+    `hat` is the user and the role in which they act now. Values that the ledger filled in by
+    default are left blank, so that they are derived again from the corrected input.
+    """
     direct_events = [r for r in events if not isinstance(r.facts, DERIVED)]
     values = request_of(ledger, action, direct_events)
     first = leading(direct_events)
+    # Fill in `on_behalf_of` if the user's role may act for others, or a source document is cited.
+    # An entry made for a cluster's head or deputy without such a document did not name them.
     is_asked = any(r.behalf for r in hat.rights(action.name) if r.role is hat.actor.role)
-    is_asked = is_asked and first.represented not in LEADS  # a head without a paper was not named
+    is_asked = is_asked and first.represented not in LEADS
     values["on_behalf_of"] = first.on_behalf_of if is_asked or first.source else None
+    # `source` defaults to the command's own minutes or document; leave it blank if it is that.
     is_own_paper = first.source in [
         values.get(name) for name in OWN_PAPERS if name in action.body.model_fields
     ]
@@ -100,12 +107,14 @@ def refill_form(
             first.on,
             scope,
         )
-        # On the entry's day a unit may have had more roles than today.
+        # Use the value "organisation:role" if the form offers it today, or if several rights
+        # applied on the entry's date, when a unit may have had more roles than it has now.
         if (
             in_role in representable_bodies(ledger, hat.actor, action.name, cluster_place)
             or len(rights_then) > 1
         ):
             values["on_behalf_of"] = in_role
+    # A party rating's `covers` is left blank if it is just the units that its organisation covers.
     as_of: date = vars(first.facts).get("as_of", first.on)
     for rating in (values, *values.get("ratings", ())) if "as_of" in vars(first.facts) else ():
         covered_units = units_covered(ledger, rating.get("organisation"), as_of)

@@ -315,7 +315,12 @@ def _drafted_for(request: Request, ledger: Ledger, hat: Hat) -> Form | None:
 def _sign_or_withdraw(
     ledger: Ledger, hat: Hat, button: str, submission: Sent, particulars: Particulars
 ) -> None:
-    """Store a document's signed copy, or withdraw it. Raises Refused if the file is unusable."""
+    """Withdraw an issued document, or attach the signed copy that the user uploaded.
+
+    `button` chooses which. Without an upload, a document that already has a signed copy keeps
+    it, and only `particulars` (number and date) are applied. Raises Refused if a needed file is
+    missing or unusable, and NotAllowed if another office issued the document.
+    """
     paper = papers.issued_paper(ledger, submission.own.get("_paper", ""))
     if button == "withdraw":
         papers.withdraw(ledger, paper, hat.actor)

@@ -822,12 +822,19 @@ def _pair_events(wrong: Steps, right: Steps) -> tuple[dict[int, AnyRecorded], St
 
 
 def _verdict_kept(wrong: AnyRecorded | None, right: AnyRecorded) -> dict[str, Any]:
-    """Return the wrong event's verdict fields to keep, if the award or grade stays the same."""
+    """Return the verdict fields to copy from a wrong award or grade event to its replacement.
+
+    These fields (`as_known`) record what was known at the time, so fixing a typo should not
+    recompute them. Returns {} to let the new verdict stand: if the subject, outcome or grade
+    changes, or if the date changes and either the event now contradicts the rules or the new
+    date is that of its document.
+    """
     if wrong is None or wrong.subject != right.subject or "contradicts" not in right.facts.as_known:
         return {}
+    # If the author gave no date, `wrong.on` is only the date of entry; a later one is no change.
     is_redated = right.on != wrong.on if wrong.dated else right.on < wrong.on
     if is_redated and (right.facts.contradicts or right.on == day_on_paper(right)):
-        return {}  # it went by the facts of another day
+        return {}  # the old verdict relied on the facts of another day
     is_same = {"outcome", "grade"}.isdisjoint(differing(wrong.facts, right.facts))
     return {name: getattr(wrong.facts, name) for name in right.facts.as_known if is_same}
 

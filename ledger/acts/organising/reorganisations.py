@@ -292,7 +292,11 @@ def _giving(
     *,
     goes_on: bool,
 ) -> list[Event]:
-    """Return a predecessor's event: divided if it `goes_on`, else dissolved; [] without shares."""
+    """Return the event by which a unit or body hands over `shares` to its successors.
+
+    It is divided if it continues to exist (`goes_on`), and otherwise dissolved. Returns [] if
+    `shares` is None, which means that it is not a predecessor in this reorganisation.
+    """
     if shares is None:
         return []
     if goes_on:

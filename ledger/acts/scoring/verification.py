@@ -1,4 +1,14 @@
-"""The command that verifies (thẩm định) many scorecards at once, and may change their points."""
+"""The command that verifies (thẩm định) many scorecards at once, and may change their points.
+
+Verification is the council's check of the scorecards ("cards") that a cluster has scored. A
+"line" sets new points on one criterion, on a group of criteria or on the total. Its `seen`
+is the points that its author saw, for optimistic concurrency. The lines are recorded first,
+then the verifications, all in one transaction.
+
+A group may have points that were never broken down by criterion. A line that `itemises`
+only explains some of those, so the group's points stay the same. The offsetting entry that
+keeps them the same is a "restatement".
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -64,7 +74,13 @@ class VerifiedLine(Value):
 
 
 class _Step(NamedTuple):
-    """A line to record, its index in the request, and the groups whose points its unit states."""
+    """A line to record as one event.
+
+    Attributes:
+        place: The index of the request's line that it comes from, for error paths.
+        line: The points to record.
+        alongside: The groups on the same scorecard whose points this request also sets.
+    """
 
     place: int
     line: VerifiedLine
@@ -107,12 +123,14 @@ def verify_scores(
     With `all_clusters`, these are of all the season's clusters. `lines` are set first, in the name
     of whoever verifies; their units are verified too, and may be of any cluster.
     """
+    # If `units` is empty, the receipt's notices list the scorecards that were skipped, and why.
     faults, rules = desk.faults, desk.scope.rules
-    others = units_in_season(desk.ledger, season) if all_clusters or lines else ()
-    scopes = _scopes(desk, season, (cluster, *others))
+    season_clusters = units_in_season(desk.ledger, season) if all_clusters or lines else ()
+    scopes = _scopes(desk, season, (cluster, *season_clusters))
     units_in_scope = [u for u, scope in scopes.items() if all_clusters or scope.cluster == cluster]
     faults.once(units, field="units")
     if not {*units} <= {*units_in_scope}:
+        # Called only to report an error for each unit that this cluster does not handle.
         with_cards_here(desk, units, "units")
     _check_lines(desk, season, lines, scopes, document, other_matter=other_matter)
 
@@ -127,18 +145,23 @@ def verify_scores(
         with transaction.part("lines", index) as part:
             _record_line(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
     verify = partial(Scorecard.verify, document=document, rules=rules)
+    # Add one part of the transaction per cluster, each with that cluster's scope.
     for scope in {scope.cluster: scope for scope in scopes.values()}.values():
         with transaction.part() as part:
             acts = []
             for index, unit in enumerate(units_to_verify):
+                # A unit listed in `units` must be in scope; the error for one that is not was
+                # reported above. A unit that only `lines` name may be in any cluster.
                 allowed_units = units_in_scope if unit in units else scopes
                 if unit not in allowed_units or scopes[unit] is not scope:
                     continue
-                # Where nothing was agreed, a changed line has settled the whole card.
+                # If the cluster never agreed this scorecard, the line recorded above has already
+                # made it final, so there is nothing left to verify.
                 if unit in changed_units:
                     changed_card = part.ledger.state(Scorecard, season, unit)
                     if not changed_card.waits_for_council(rules):
                         continue
+                # `of_part` makes the decision's errors point to this path in the request.
                 path = ("units", index) if unit in units else ()
                 acts.append(
                     Act(Scorecard, Scorecard.stream_id(season, unit), of_part(verify, *path))
@@ -146,8 +169,8 @@ def verify_scores(
             if acts:
                 replace(part, scope=scope).record(acts)
     receipt = transaction.record()
-    left = (card for card in cards if not units and card.code(2) not in units_to_verify)
-    notices = map(names_now(desk.ledger).within, _skipped_notices(left))
+    skipped_cards = (card for card in cards if not units and card.code(2) not in units_to_verify)
+    notices = map(names_now(desk.ledger).within, _skipped_notices(skipped_cards))
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
@@ -181,8 +204,8 @@ def _check_lines(
     if lines:
         faults.refuse()
     for line in (line for line in lines if not (other_matter or line.itemises)):
-        places = places_of_cited(season, line.reprimands)
-        grounds = line.reason, [document], line.cited_numbers, places
+        reprimand_keys = places_of_cited(season, line.reprimands)
+        grounds = line.reason, [document], line.cited_numbers, reprimand_keys
         card = desk.state(Scorecard, Scorecard.stream_id(season, line.unit))
         refuse_repeated(desk, card, [PointCut(line.criterion, line.seen, line.points, *grounds)])
 
@@ -199,26 +222,32 @@ def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Sc
 
 
 def _in_order(desk: Desk, season: str, lines: Sequence[VerifiedLine]) -> list[_Step]:
-    """Return the lines in recording order; `_plan_steps` orders those of a card with groups."""
+    """Return the steps that record `lines`, in the order in which to record them.
+
+    That is the request's order, unless a unit's scorecard has groups to take into account.
+    Then `_plan_steps` orders all of that unit's lines, and they go where its first line was.
+    """
     steps = {n: [_Step(n, line, ())] for n, line in enumerate(lines)}
     for unit in dict.fromkeys(line.unit for line in lines):
-        places = [n for n, line in enumerate(lines) if line.unit == unit]
+        indexes = [n for n, line in enumerate(lines) if line.unit == unit]
         card = desk.state(Scorecard, Scorecard.stream_id(season, unit))
-        card = with_groups(desk, card, [lines[n].criterion for n in places])
+        card = with_groups(desk, card, [lines[n].criterion for n in indexes])
         if card.groups:
-            steps |= {n: [] for n in places}
-            with desk.faults.at(), placed_at("lines", [("lines", n) for n in places]):
-                steps[places[0]] = [*_plan_steps(card, lines, places)]
+            steps |= {n: [] for n in indexes}
+            # Collect the plan's errors. They index this unit's lines only, so `placed_at` maps
+            # them back to indexes in the whole request.
+            with desk.faults.at(), placed_at("lines", [("lines", n) for n in indexes]):
+                steps[indexes[0]] = [*_plan_steps(card, lines, indexes)]
     return [step for line_steps in steps.values() for step in line_steps]
 
 
 def _plan_steps(
     card: Scorecard, lines: Sequence[VerifiedLine], places: Sequence[int]
 ) -> Iterator[_Step]:
-    """Yield the steps for the lines of one card, which are at `places`.
+    """Yield the steps for one scorecard: single criteria first, then groups, then the total.
 
-    A group comes after the lines below it, so its `seen` becomes the points that those leave.
-    Restatements are not yielded: each is recorded with the line that causes it.
+    `places` are the indexes of that scorecard's lines in `lines`. Restatements are not
+    yielded, because each is recorded in the event of the line that causes it.
     """
     figures = [StatedFigure(lines[n].criterion, lines[n].points, lines[n].itemises) for n in places]
     plan = card.plan_figures(figures, Layer.COUNCIL)
@@ -226,16 +255,21 @@ def _plan_steps(
     stated_codes = {f.criterion for f in figures} | {f.criterion for f in plan if not f.restates}
     for source, code, points, restates, itemises in plan:
         line, current = lines[places[source]], card.figure(code, Layer.COUNCIL)
+        # The plan may add points for a group that the request has no line for.
         if code != line.criterion:
             line = VerifiedLine(
                 unit=line.unit, criterion=code, points=points, seen=current, reason=line.reason
             )
         seen_points = line.seen
+        # Earlier steps may change a group's points. If the author saw the current ones, expect
+        # the changed ones instead, or the request would fail its own concurrency check.
         if code in card.groups and seen_points == current:
             seen_points = card.group_figure(code, line_points)
         if not restates:
             line = line.model_copy(update={"seen": seen_points, "itemises": bool(itemises)})
             yield _Step(places[source], line, stated_codes & card.groups.keys())
+        # Track the points after this step. For a group, `as_line` sets the part of its points
+        # that is not broken down by criterion.
         line_points |= card.as_line(code, points, line_points)
 
 
@@ -254,13 +288,15 @@ def _record_line(
         itemises={line.criterion: line.itemises}, alongside=alongside,
     )  # fmt: skip
     desk.faults.refuse()
+    # The caller's part already prefixes errors with this line's path, so `[()]` strips the
+    # decision's own prefix, ("lines", 0).
     desk.on(Scorecard, season, line.unit).decide(
         at_places(decision, "lines", [()]), relies_on=relies_on
     )
 
 
 def _skipped_notices(cards: Iterable[Scorecard]) -> Iterator[str]:
-    """Yield the units that are not verified, by the reason."""
+    """Yield one message for each reason why scorecards were skipped, listing their units."""
     units = defaultdict(list)
     for card in cards:
         units[card.why_not_waiting].append(card.code(2))

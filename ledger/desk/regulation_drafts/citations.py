@@ -219,13 +219,20 @@ class _Splitter:
     """A parser that sorts a text's lines, one by one, into clauses, legal bases and the rest."""
 
     def __init__(self, levels: _Levels, letter: PastedLetter) -> None:
+        """Start a parse whose results `take` adds to `letter`.
+
+        `levels` are the text's kinds of division, such as article and paragraph, highest first.
+        """
         self.letter = letter
         self._levels = levels
         self._open: dict[int, tuple[str, str]] = {}
         """The word and number of the clause that is being read and those above it, by depth."""
         self._last: dict[int, str] = {}
+        """The number of the last clause at each depth, to recognise the next in sequence."""
         self._before = ""
+        """The previous line, ignoring lines of digits only, such as page numbers."""
         self._in_basis = False
+        """Whether the last legal basis («Căn cứ …») is unfinished, so a line may continue it."""
 
     def take(self, line: str, article: re.Match[str] | None, *, before_article: bool) -> None:
         """Process a line; `article` is its heading's match if it begins an article."""

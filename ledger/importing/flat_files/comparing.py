@@ -71,11 +71,17 @@ class RowComparison:
         answers: Answers,
         correcting: str | None,
     ) -> None:
+        """Prepare to compare `rows` with the season's recorded facts; `run` does the work.
+
+        `answers` are the user's replies to the import's questions. `correcting` is the reason
+        given with `--correct`, or None if the user did not ask to correct the ledger.
+        """
         self._series, self._answers, self._correcting = series, answers, correcting
         ledger = series.ledger
         self.acts = RowActs(ledger, season, actor, correcting, rows)
         self.entries = RecordedFacts(ledger, season)
         self._rewinding = Rewinding(ledger, self.acts, self.entries)
+        """Voids recorded facts that are wrong, or that must be recorded again after a late row."""
         self._rows = [fact for row in rows for fact in row.with_withdrawal()]
         self._doubtful: list[Fact] = [row for row in self._rows if not row.source.sound]
         self._outcomes: dict[Fact, Outcome] = dict.fromkeys(self._doubtful, "faulty")

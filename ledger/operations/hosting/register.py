@@ -1,6 +1,9 @@
 """The register of ledgers (danh sách sổ): a directory with one data directory for each ledger.
 
-It is read from the disk when asked, so all processes and hosts see a change without a restart.
+One service can host the ledgers of many offices, each under its own host name. A ledger's
+"listing" is its file `ledger.toml`, which gives its host name, database and own settings.
+The register is read from disk on demand, so all processes and machines see a change without
+a restart.
 """
 
 import os
@@ -24,7 +27,7 @@ class Register:
     """The ledgers of one service. Threads may share it; it holds no connection."""
 
     def __init__(self, service: Settings, server: str) -> None:
-        """Take the service's settings, and the owner's address of the ledgers' server.
+        """Take the service's settings, and the database server's URL with the owner's login.
 
         Raises CannotRun if THIDUA_LEDGERS is missing, or a per-ledger setting is set globally.
         """
@@ -32,7 +35,9 @@ class Register:
         self.service = service
         self.server = server
         self._read: dict[str, tuple[tuple[int, int], Listing]] = {}
+        """Parsed listings by ledger name, each with its file's inode and modification time."""
         self._hosts: dict[str, str] = {}
+        """Maps host names to ledger names, as of the last scan by `name_at`."""
         self._had_ledgers = False
 
     def names(self) -> list[str]:
@@ -60,7 +65,7 @@ class Register:
         try:
             status = (data / LISTING).stat()
         except OSError:
-            return read_listing(data)  # says why
+            return read_listing(data)  # raises CannotRun with the reason
         version, entry = (status.st_ino, status.st_mtime_ns), self._read.get(name)
         if entry is None or entry[0] != version:
             entry = self._read[name] = version, read_listing(data)
@@ -75,9 +80,9 @@ class Register:
         return readable
 
     def name_at(self, host: str) -> str | None:
-        """Return the name of the ledger for a `Host` header; None: no ledger, or more than one.
+        """Return the name of the ledger for a `Host` header, or None unless exactly one has it.
 
-        A known host costs a look at one file, an unknown one a look at each ledger's.
+        A cached host costs a check of one listing. Any other host causes a scan of all listings.
         """
         if name := self.known_at(host):
             return name
@@ -88,7 +93,7 @@ class Register:
         return self._hosts.get(_bare(host))
 
     def known_at(self, host: str) -> str | None:
-        """Return the ledger's name for a host that `name_at` has found before; else None."""
+        """Return the cached ledger name for a host if its listing still agrees, or None."""
         with suppress(KeyError, CannotRun):
             if (listing := self.listing(self._hosts[_bare(host)])).host == _bare(host):
                 return listing.name
@@ -131,11 +136,15 @@ def names_in(directory: Path) -> list[str]:
 
 
 def _bare(host: str) -> str:
+    """Return a `Host` header in lower case, without its port or a trailing dot."""
     return host.partition(":")[0].lower().removesuffix(".")
 
 
 def _is_listed(data: Path) -> bool:
-    """Say whether a directory is a ledger's; one that cannot be entered counts as a damaged one."""
+    """Return whether a directory holds a ledger, even a damaged one.
+
+    A directory without a readable listing counts too, unless it is marked as removed.
+    """
     if os.path.lexists(data / LISTING):
         return True
     return data.is_dir() and not os.path.lexists(data / REMOVED)

@@ -1,6 +1,9 @@
 """Report each hosted ledger's state to the operator, without revealing any of its contents.
 
-No ledger is opened: this takes a few files, a few short queries, and a login as the service.
+No ledger is opened. The checks read a few files, run a few short queries, and test that
+the web service's own database login still works. A fault is a message in Vietnamese about
+one failing part of the service (`ServicePart`), such as the disk, the database or the keys.
+An "act" is a command, and `data` is a ledger's directory.
 """
 
 import re
@@ -46,11 +49,14 @@ _RESTORED = (
     "và --document"
 )
 HIDDEN_PARTS = frozenset({ServicePart.DATABASE, ServicePart.HISTORY, ServicePart.KEYS})
-"""The parts whose faults may show only in the database."""
+"""The parts whose faults a check of files alone can miss, as it takes a query to find them."""
 _WATCHED = "watched"
-"""An empty file in the ledger's directory, there while one of those parts has a fault."""
+"""The name of an empty marker file in the ledger's directory.
+
+It exists while one of `HIDDEN_PARTS` has a fault, so that later checks keep querying the database.
+"""
 _COMMAND = re.compile(r"(?<=«thidua )(?=(?:keys|log|migrate|rebuild|verify)\b)")
-"""Where a quoted command for one ledger needs its name."""
+"""Matches the place to insert `--ledger NAME` in a shell command that a fault's message quotes."""
 
 Stage = Literal["EMPTY", "OPEN", "MOVED"]
 STAGES: dict[Stage, str] = {
@@ -73,20 +79,26 @@ class LedgerState:
     last_witness: Cosigner | None = None
     """Who cosigned the newest checkpoint last; a remote witness comes before the local one."""
     faults: list[str] = field(default_factory=list)
-    """What is wrong, in Vietnamese; empty if the ledger is healthy."""
+    """The faults as lines to print, in Vietnamese; empty if the ledger is healthy."""
     unwell: Faults = field(default_factory=dict)
-    """The same faults, keyed by the failing part of the service."""
+    """The faults for programs to look up: maps each failing part of the service to its message."""
     keys_unsaved: bool = False
+    """Whether the ledger's current keys or own settings are not known to have a saved copy."""
     reports_trouble: str | None = None
-    """Why the reports of a ledger without faults are not being copied."""
+    """The last error in copying to the reporting database; only set if there are no `faults`."""
 
 
 def states_of(register: Register, names: Iterable[str] | None = None) -> Iterator[LedgerState]:
-    """Yield the states of these ledgers, or of all; a silent server is waited for only once."""
+    """Yield the states of the named ledgers, or of all, with a timeout for each.
+
+    The shared disk and database server are checked once, so a hung server delays only once.
+    """
     common_faults = shared_faults(register.service, register.server)
     for name in register.names() if names is None else names:
         ask = partial(state_of, register, name, common_faults=common_faults)
         try:
+            # The arguments are timeout, key and function. Calls with equal keys share a thread;
+            # the function serves as its own unique key, so this call is shared with no other.
             yield within(3 * HANGING_SECONDS, ask, ask)
         except TimeoutError:
             yield silent(name)
@@ -102,8 +114,10 @@ def state_of(
 ) -> LedgerState:
     """Return a ledger's state, however damaged it is.
 
-    `sparing`: its database is asked only if an act has failed or waits for a checkpoint, or if
-    an earlier call, in any process, has noted a fault there in the file `watched`.
+    `common_faults` are those of the disk and server that all ledgers share. With `sparing`,
+    only files are checked, unless the last command failed or is not yet in a checkpoint, the
+    service could not open the ledger, or an earlier call in any process left the marker file
+    `watched`.
     """
     state, data = LedgerState(name), register.directory / name
     state.last_backup = last_outcome(data, "backup")
@@ -119,6 +133,7 @@ def state_of(
     if register.name_at(state.host) != name:
         faults[ServicePart.ACTS] = f"một sổ khác cũng ghi tên miền {state.host}"
     try:
+        # `&=` does not short-circuit: `_is_at_rest` always runs, and sets `state.last_witness`.
         sparing &= _is_at_rest(settings, state) and not (data / _WATCHED).exists()
         state.keys_unsaved = not sparing and keys_unsaved(settings)
         if restore_mark(first_log(settings)):
@@ -128,6 +143,7 @@ def state_of(
     health = LedgerHealth(
         settings, None if sparing else settings.database_url, common_faults=common_faults
     )
+    # `health.faults()` calls this hook with its database connection, before its own queries.
     health.first = partial(_note_stage, state)
     faults = health.faults() | faults
     if not faults and why_not_served(data):  # its reason may quote what the ledger holds
@@ -148,6 +164,7 @@ def state_of(
 
 
 def _note_watched(data: Path, faults: Faults) -> None:
+    """Create the marker file if one of `HIDDEN_PARTS` has a fault; otherwise remove it."""
     with suppress(OSError):
         if faults.keys() & HIDDEN_PARTS:
             (data / _WATCHED).touch()
@@ -156,6 +173,7 @@ def _note_watched(data: Path, faults: Faults) -> None:
 
 
 def _note_stage(state: LedgerState, connection: Connection[Any]) -> str | None:
+    """Set `state.stage` from the database, or return a fault if its schema needs migrating."""
     if needs_migration(connection):
         return NOT_MIGRATED
     events = last_position(connection)
@@ -173,5 +191,7 @@ def _is_at_rest(settings: Settings, state: LedgerState) -> bool:
     if checkpoint := view.published():
         cosigners = view.witnesses(checkpoint)
         state.last_witness = max(cosigners, key=lambda w: (not w.here, w.at), default=None)
+    # The promise file lists the positions of the events confirmed to users. The transparency log
+    # has one leaf per event, so it covers them all once its size reaches the last position.
     is_proven = last_promised(promises) <= view.size()
     return is_proven and failed_act(promises) is None and not why_not_served(settings.data)

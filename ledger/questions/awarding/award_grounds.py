@@ -256,7 +256,12 @@ class AwardGrounds:
 
     @property
     def moved_by(self) -> AwardReason | None:
-        """The correction or event that gave today's total; None if the step saw the same."""
+        """The reason why today's total differs from the one that the award relied on.
+
+        That is the correction that produced today's total, or else the event that the current
+        score comes from. Making room for a late document does not count as a correction. None if
+        the totals are equal, or if there is no such event.
+        """
         member = self.member
         if member.score.figure == self.then.points:
             return None

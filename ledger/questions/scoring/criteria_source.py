@@ -18,9 +18,11 @@ class CriteriaSource(NamedTuple):
 
 
 def criteria_source(ledger: Ledger, season: str, cluster: str, group: str) -> CriteriaSource | None:
-    """Return a group's latest table in `season`, or else the cluster's latest from an earlier one.
+    """Return the criteria table from which to draft a group's new one, or None if there is none.
 
-    In an earlier season, the same group's table is preferred. Returns None if there is no table.
+    That is the group's table in `season`. Failing that, it comes from the most recent earlier
+    season in which the cluster had any: the same group's, or else the first one found. It is
+    always the table's latest version.
     """
     before = ledger.column(
         "select season from reading.season where starts_on is not null and starts_on <"

@@ -1,9 +1,13 @@
 """Query: why does a scorecard have these points? All points are traced to their events.
 
-Each criterion lists the changes to its points (steps), in order. A step gives the layer, the old
-and new points, who acted in what role, the document, the clause, and the event that caused it. The
-result also has a statement like a bank's, whose rows (postings) add up to the total. The steps of
-the total are those postings grouped by event and criterion.
+Each criterion lists the changes to its points (steps), in order. A step gives the layer,
+the old and new points, who acted in what role, the document, the clause, and the event that
+caused it. A layer is a stage of scoring: self-score, review, agreement or council.
+
+The result also has a statement like a bank's, whose rows (postings) add up to the total.
+The "way" is the history of the total: those postings grouped by event and criterion. A
+"figure" is a number of points. A document's "fates" are what later happened to it: it was
+recalled, replaced, corrected or withdrawn.
 """
 
 from collections import Counter, defaultdict
@@ -217,17 +221,22 @@ class Explanation(Answer):
     cluster: str | None = None
     stage: str
     version: int
+    # The scorecard's current total, taken from the layer `layer`.
     figure: Points | None = None
     layer: str | None = None
     lacking: tuple[str, ...] = ()
     totals: LayerPoints
+    # If totals are rescaled: the most points that the criteria within the scale can give.
     reach: Points | None = None
+    # Each layer's plain sum of points, if totals are rescaled or a part of them was capped.
     sums: LayerPoints | None = None
+    # Each layer's total before it was capped to the scale; None if none was capped.
     uncut: LayerPoints | None = None
     scale: ScaleCut | None = None
     card_scale: Scale | None = None
     parts: TotalParts | None = None
     lines: tuple[LineExplained, ...]
+    # The changes of the total, in order.
     way: tuple[TotalStep, ...]
     other: tuple[EventTold, ...] = ()
     """The scorecard's events that changed no points, in order."""
@@ -272,8 +281,9 @@ def build_explanation(
 ) -> Explanation:
     """Build the explanation of a scorecard's points from its history, loaded with `whole=True`.
 
-    `around` holds any already loaded histories of the season's disagreements and reprimand batches.
-    Raises `Unknown` if the scorecard has no such criterion.
+    `around` only saves reads: it maps the streams of disagreements and reprimand batches to
+    histories that the caller has already loaded. Raises `Unknown` if the scorecard has no such
+    criterion.
     """
     plain = with_scale(ledger, scorecard_view(card_history, season, unit, valid_on))
     criterion = criterion and (group_of_rest(criterion) or criterion)
@@ -281,7 +291,7 @@ def build_explanation(
     card_history = card_history._replace(history=(*versions.listed(),))
     causes = _causes(ledger, card_history, around or {})
     evidence = _evidence(FactVersions(card_history.evidence, ledger.journal))
-    papers, notes = _named_by_unit(card_history.history)
+    papers, notes = _self_score_papers_and_notes(card_history.history)
     moves = movements(Scorecard.stream_id(season, unit), card_history.history)
     steps, views, other = _trace_steps(moves, versions, causes, criterion)
     lines = tuple(
@@ -307,13 +317,13 @@ def build_explanation(
     names = {TOTAL_LINE: stated_name(TOTAL_LINE, {})} | names_of_lines(plain.lines)
     on_card = {line.stated_as for line in plain.lines if not line.heading}
     cites = papers or any(step.documents for step in views.values())
-    fates = _fates(ledger, card_history.cut, unit) if cites else ()
+    fates = _document_changes(ledger, card_history.cut, unit) if cites else ()
     return Explanation(
         as_of=cut_view(card_history.at),
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
-        way=tuple(_way(postings, lambda r: views[r.position].says)),
+        way=tuple(_total_steps(postings, lambda r: views[r.position].says)),
         postings=tuple(_posting_view(p, views[p.event.position], names, fates) for p in postings),
         off_the_card=tuple(step for step in views.values() if step.criterion not in on_card),
         other=tuple(other),
@@ -381,10 +391,13 @@ def in_its_cluster(reckoning: Reckoning, card: Explanation) -> Explanation:
 
 
 def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
-    """Return the documents that the unit cited for over half of the criteria, to show them once."""
+    """Return the documents that the self-score cites as evidence for over half of the criteria.
+
+    They can then be shown once, rather than beside each criterion.
+    """
     counts = Counter(document for line in lines for document in line.papers)
-    most = sum(not line.heading for line in lines) / 2
-    return tuple(document for document, times in counts.items() if times > most)
+    half = sum(not line.heading for line in lines) / 2
+    return tuple(document for document, times in counts.items() if times > half)
 
 
 def entered_late(event: EventTold) -> date | None:
@@ -436,7 +449,7 @@ def _posting_view(
     return row
 
 
-def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
+def _document_changes(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
     """Return the valid events of the document register, and withdrawals of the unit's reprimands.
 
     They are read from all seasons, because any season may record them.
@@ -463,7 +476,9 @@ def _fates(ledger: Ledger, cut: Cut, unit: str) -> list[AnyRecorded]:
     ]
 
 
-def _way(postings: Iterable[Posting], says: Callable[[AnyRecorded], str]) -> Iterator[TotalStep]:
+def _total_steps(
+    postings: Iterable[Posting], says: Callable[[AnyRecorded], str]
+) -> Iterator[TotalStep]:
     """Yield the changes of the total, merging the postings of each event and criterion into one.
 
     `says` returns an event's description.
@@ -489,30 +504,36 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     by_position = {r.position: r for r in history}
     steps: list[TotalStep] = []
     declarations = [n for n, r in enumerate(history) if isinstance(r.facts, EnteredInError)]
+    # Each error declaration changes which earlier events count. So split the history at the
+    # declarations, and recompute the totals as they were known at the end of each segment.
     for begin, end in pairwise([-1, *declarations, len(history)]):
-        way = [*_way(statement(history[:end]), lambda r: r.facts.words())]
-        since = history[begin].position if begin >= 0 else 0
-        target = by_position[since].facts if since else None
+        steps_then = [*_total_steps(statement(history[:end]), lambda r: r.facts.words())]
+        declared_at = history[begin].position if begin >= 0 else 0
+        target = by_position[declared_at].facts if declared_at else None
+        # A declaration may void another one. Follow the chain to the event voided or restored.
         while isinstance(target, EnteredInError):
             target = by_position[target.position].facts
         lines = lines_set(target) if target else ()
+        # The last of these is the total just after the declaration.
         remaining_totals = [
-            step.total for step in way if by_position[step.position].stands_at < since
+            step.total for step in steps_then if by_position[step.position].stands_at < declared_at
         ]
+        # The declaration is a step of its own if its target set points, or if the total changed.
         if steps and (lines or (remaining_totals and remaining_totals[-1] != steps[-1].total)):
-            of_one = len(lines) == 1 and not isinstance(target, SelfScoreSubmitted)
+            is_one_criterion = len(lines) == 1 and not isinstance(target, SelfScoreSubmitted)
             old_total = steps[-1].total
             layer = lines[0].layer if lines else steps[-1].layer
-            criterion = lines[0].criterion if of_one else None
+            criterion = lines[0].criterion if is_one_criterion else None
             new_total = remaining_totals[-1] if remaining_totals else old_total
-            says = by_position[since].facts.words()
+            says = by_position[declared_at].facts.words()
             declaration = TotalStep(
-                position=since, criterion=criterion, layer=layer, says=says,
+                position=declared_at, criterion=criterion, layer=layer, says=says,
                 delta=new_total - old_total, total=new_total,
             )  # fmt: skip
             steps.append(declaration)
-        for step in way:
-            if by_position[step.position].stands_at > since:
+        # Add this segment's own changes, each measured from the total listed before it.
+        for step in steps_then:
+            if by_position[step.position].stands_at > declared_at:
                 steps.append(replace(step, delta=step.total - steps[-1].total) if steps else step)
     return steps
 
@@ -527,7 +548,7 @@ def _evidence(versions: FactVersions) -> dict[str, list[EventTold]]:
     return by_criterion
 
 
-def _named_by_unit(
+def _self_score_papers_and_notes(
     history: Sequence[AnyRecorded],
 ) -> tuple[Mapping[str, tuple[DocumentRef, ...]], Mapping[str, str]]:
     """Return the documents and the notes of the last valid self-score, by criterion."""
@@ -660,7 +681,7 @@ def _can_have_cause(facts: Event) -> bool:
     """Return whether a scorecard event can have been caused by another event."""
     if isinstance(facts, CriterionAdjusted):
         return facts.explanation is not None
-    return type(facts) in _GO_BACK
+    return type(facts) in _TYPES_WITH_CAUSE
 
 
-_GO_BACK = (CouncilScoreDetermined, ReprimandApplied, ReprimandReversed, *MOVED_BY_OTHERS)
+_TYPES_WITH_CAUSE = (CouncilScoreDetermined, ReprimandApplied, ReprimandReversed, *MOVED_BY_OTHERS)

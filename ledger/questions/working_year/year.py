@@ -1,8 +1,12 @@
 """Query: what a cluster adopted, registered and reported in a season, and its meetings.
 
-Each entry is an event with its position. Entries that were replaced or declared entered in error
-stay in the list and are marked. A meeting also lists what the guidance requires but nobody
-recorded, and the events that resulted from it.
+Each entry is an event with its position. Entries that were replaced or declared entered in
+error stay in the list and are marked. A meeting also lists what the regulation requires but
+nobody recorded, and the events that resulted from it.
+
+A class named `…Told` is a view for a query's result: `MeetingTold` is a meeting as shown to
+the reader. The "standing body" is the council's secretariat. A `Part` is a kind of delegate
+that a unit sends to a meeting. "Models" are model practices that units share.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -56,7 +60,9 @@ class UnitCameTold:
 
     unit: str
     came: tuple[Part, ...] = ()
+    # Whether the unit sent the delegates that it had to; None if nobody came or it was not stated.
     right: bool | None = None
+    # The kinds of delegate that the regulation requires and that did not come.
     lacking: tuple[Part, ...] = ()
     position: int
 
@@ -90,6 +96,7 @@ class MeetingTold:
     observer_clause: str | None = None
     delegates: tuple[UnitCameTold, ...] = ()
     untold: tuple[str, ...] = ()
+    # The agenda items that were discussed, and the required ones that were not.
     treated: tuple[AgendaItem, ...] = ()
     untreated: tuple[AgendaItem, ...] = ()
     events: tuple[EventTold, ...] = ()
@@ -105,6 +112,7 @@ class YearTold(Answer):
     name: str = ""
     self_score_due: date | None = None
     """The last day for self-scores of the season, by the cluster's present rules (quy chế)."""
+    # Not a date: the position of the event that set `self_score_due`.
     self_score_due_by: int | None = None
     """The event that adopted those rules."""
     documents: tuple[YearEntry, ...] = ()
@@ -130,13 +138,13 @@ LISTS: Mapping[str, str] = {
     "year.activity-held.v1": "activities",
     "year.reminder-sent.v1": "reminders",
 }
-"""The list of the answer that an event belongs to, by topic."""
+"""Maps an event's topic to the field of `YearTold` that lists such events."""
 
 
 def year(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> YearTold:
-    """Return a cluster's year. Raises Unknown if it or the season did not exist by then."""
+    """Return a cluster's year. Raises Unknown if the cluster or season did not exist at `as_of`."""
     cut, moment = ledger.cut(as_of, valid_on)
     streams = [
         Season.stream_id(season),
@@ -176,7 +184,7 @@ def year(
 
 
 def _in_season(day: date, season: Season) -> date | None:
-    """Return the date in the season for a day of the year in the cluster's rules."""
+    """Return the date within the season on which a yearly deadline (day and month) falls."""
     if season.starts_on is None or season.ends_on is None:
         return day
     return yearly_day(day, season.starts_on, season.ends_on)
@@ -192,6 +200,7 @@ def _histories(
 def _lists(
     cluster_year: ClusterYear, history: Iterable[AnyRecorded], voided_by: Mapping[int, int]
 ) -> dict[str, tuple[YearEntry, ...]]:
+    """Group events into the list fields of `YearTold`, marking voided and replaced entries."""
     lists: dict[str, list[YearEntry]] = {}
     for recorded in sorted(history, key=lambda r: r.order):
         if (name := LISTS.get(recorded.topic)) is None:
@@ -244,7 +253,7 @@ def meetings_in(
 
 
 def _kind(history: Iterable[AnyRecorded], cluster: str) -> MeetingKind | None:
-    """Return the kind of a meeting, even one entered in error; None: of another cluster."""
+    """Return the kind of a meeting, even a voided one, or None if it is not this cluster's."""
     for recorded in history:
         facts = recorded.facts
         if isinstance(facts, MeetingProposed | MeetingHeld) and facts.cluster == cluster:

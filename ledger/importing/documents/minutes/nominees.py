@@ -170,7 +170,12 @@ class _Reader:
             self._open = None
 
     def _goes_on(self, listing: NomineeList, sentence: str) -> bool:
-        """Return whether a sentence adds to a list: any item below a heading, else bare names."""
+        """Return whether a sentence continues an open list of nominees.
+
+        If no nominee's own sentence mentions an award, the list stands below a heading that
+        does, and anything but an objection continues it. Otherwise the sentence must consist
+        only of names of units.
+        """
         if not any(
             self._award.search(nominee.says) or _ANY_AWARD.search(nominee.says)
             for nominee in listing.nominees

@@ -32,9 +32,16 @@ def compare(
     *,
     is_whole: bool,
 ) -> Collection[Key]:
-    """Compare the file's points (by unit and criterion); return the keys to keep out of the form.
+    """Compare a file with what its document recorded earlier, and add corrections to `plan`.
 
-    Criteria that this document has not changed before are left to the form.
+    `figures` are the file's points by unit and criterion, and `name` labels a row. With
+    `is_whole`, a recorded row that the file lacks counts as removed. If the user chose to
+    correct, the commands that void or correct the old entries are appended to `plan.acts`.
+    `plan.goes_on` is set to whether the plan has any commands.
+
+    Returns the changed rows' keys, to keep them out of the form for a new verification; none if
+    the user says that the file is a new document. Criteria that this document has not changed
+    before are left to the form.
     """
     histories = plan.ledger.journal.below(Scorecard.stream_prefix(plan.place["season"])).values()
     own_entries = of_paper(
