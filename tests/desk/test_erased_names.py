@@ -120,7 +120,7 @@ def test_a_certificate_forgets_who_added_it(named):
     for person in "n-777", "n-778":
         certificates.add([TrustItem("ISSUER", person.encode())], person)
     named.put("person.erase", STANDING, **LAW, **OF)
-    assert [one.person for one in certificates.stored()] == ["", "n-778"]
+    assert [one.person for one in certificates.stored_items()] == ["", "n-778"]
 
 
 def test_the_order_may_not_quote_the_name_but_may_name_somebody_else(named):

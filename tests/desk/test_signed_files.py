@@ -59,7 +59,7 @@ def test_another_root_counts_from_its_confirmation_until_its_removal(office, at_
 
     files = [("files", ("a.crt", root.der)), ("files", ("b.crt", issuer.der))]
     assert "«c.crt»" in admin.send(TRUST, 422, [*files, ("files", ("c.crt", b"x"))]).main.text
-    assert admin.ledger.certificates.stored() == []
+    assert admin.ledger.certificates.stored_items() == []
     assert "chưa được tin" in admin.send(TRUST, files=files).main.text
     admin.send(TRUST, 422, _confirm=root.fingerprint, _fingerprint=issuer.fingerprint)
     assert verdict() == "Chưa xác định được nơi cấp"

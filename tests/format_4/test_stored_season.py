@@ -73,7 +73,7 @@ def test_its_session_keeps_its_members_and_its_signed_minutes(ledger):
 
 
 def test_its_certificates_give_the_same_verdicts_when_the_files_are_read_again(stored, ledger):
-    kinds = sorted(row.item.kind for row in ledger.certificates.stored())
+    kinds = sorted(row.item.kind for row in ledger.certificates.stored_items())
     assert kinds == ["ISSUER", "LIST", "LIST", "ROOT"]
     with psycopg.connect(stored.owner) as connection:
         connection.execute("delete from desk.pdf_reports")

@@ -26,7 +26,7 @@ pytestmark = pytest.mark.slow
 STEPS = {
     "finished tiles are published": (Publisher, "write", lambda _, tiles, __: len(tiles) > 1),
     "the integrator keeps its memory": (Growing, "keep", lambda *_: True),
-    "the number of integrated entries is told": (Integrator, "_say", lambda *_: True),
+    "the number of integrated entries is told": (Integrator, "_write_size", lambda *_: True),
     "unfinished tiles are published": (Integrator, "write_partial", lambda *_: True),
     "the signer keeps its state": (Signer, "_keep", lambda *_: True),
     "the signer answers": (Signer, "sign", lambda *_: True),

@@ -316,7 +316,7 @@ def test_a_promise_journal_that_was_edited_is_an_alarm(logged, tmp_path):
     file = tmp_path / "promises"
     file.write_bytes(b"x" * 100_000)
     with pytest.raises(Alarm, match="sổ hứa") as raised:
-        integrated(logged, promised=PromiseReader(file).promised)
+        integrated(logged, promised=PromiseReader(file).promises_after)
     assert raised.value.code == "PROMISE"
 
 

@@ -107,11 +107,11 @@ class Readers:
                     wrong.append(f"{key} is cached as\n{given}\nbut is\n{fresh}")
             return given
 
-        kept.cached = answer
+        kept.cached_result = answer
         try:
             yield
         finally:
-            del kept.cached
+            del kept.cached_result
         assert not wrong, wrong[0]
 
     def send(self, person: str, address: str) -> Any:
