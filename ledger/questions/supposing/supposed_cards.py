@@ -227,7 +227,10 @@ def check_formulas(now: Sequence[Scorecard], what_if: Sequence[Scorecard]) -> No
 
     The points of each card depend on the results that were known when it was sent or locked.
     """
-    if [card.achievements() for card in now] == [card.achievements() for card in what_if]:
+    if len(now) == len(what_if) and all(
+        card is other or card.achievements() == other.achievements()
+        for card, other in zip(now, what_if, strict=True)
+    ):
         return
     if stale := sorted(_stale_formula_points(what_if) - _stale_formula_points(now)):
         unit, code, _ = stale[0]
