@@ -81,7 +81,7 @@ class Scene(Logged):
         return RunningLog(self.directory, KEY.origin, integrator or self.integrator(), **more)
 
     def integrator(self, **more):
-        promised = PromiseReader(self.promises).promised
+        promised = PromiseReader(self.promises).promises_after
         return Integrator(
             self.directory, self.stand.service, TRUST,
             published=self.view.tile, promised=promised, **more,
