@@ -90,7 +90,7 @@ def addresses(app):
 
 
 def test_a_rebuild_changes_no_answer(opened, monkeypatch):
-    for name in ("printed", "written"):  # a folder has many papers; equal ones are drawn once
+    for name in ("render_pdf", "render_docx"):  # equal papers of a folder are drawn once
         monkeypatch.setattr(folder, name, cache(getattr(folder, name)))
     client, ledger, owner = opened
     clerk = {"Authorization": f"Bearer {PEOPLE.token(CLERK.person)}", "Acting-As": CLERK.role}
