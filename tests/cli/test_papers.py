@@ -13,7 +13,7 @@ def test_a_paper_is_said_with_what_it_moved_and_whose_turn_it_is(thidua, review)
     assert "chưa áp dụng; cụm trưởng, khối trưởng xử lý" in before
     _, now, _ = thidua(review, "reprimands", "2024", "--unit", "PX03")
     assert "Số 12/UBND-VP: đã áp dụng" in now
-    assert f"P.1: −2,00 → −5,00; cụm trưởng, khối trưởng (sự kiện {applied})" in now
+    assert f"P.1: −2,00 → −5,00; cụm, khối trưởng hoặc phó (sự kiện {applied})" in now
 
 
 def test_the_double_effect_prints_the_body_of_its_route_and_says_it_otherwise(thidua, review):
@@ -24,7 +24,7 @@ def test_the_double_effect_prints_the_body_of_its_route_and_says_it_otherwise(th
     assert json.loads(printed) == review.get(DOUBLE).json()
     _, said, _ = thidua(review, *words, "--shortcoming", "PUBLIC_INDIGNATION")
     assert "Số 12/UBND-VP đã trừ 3,00 điểm của đơn vị; kết luận vụ việc gây bức xúc" in said
-    assert f"−2,00 → −5,00; cụm trưởng, khối trưởng (sự kiện {applied})" in said
+    assert f"−2,00 → −5,00; cụm, khối trưởng hoặc phó (sự kiện {applied})" in said
     assert "đề nghị Cờ thi đua của Chính phủ, được xét: " in said
     assert "_MERIT" not in said
 
