@@ -13,14 +13,14 @@ from starlette.types import Receive, Scope, Send
 
 from api import monitoring
 from api.characters import TextOnly
+from api.conditional_requests import AbsoluteForm, ConditionalRequests
 from api.contract import describer
-from api.exchange import AbsoluteForm, Exchange
-from api.heavy_work import in_turn
+from api.heavy_work import serve_in_turn
 from api.incidents import Incidents
 from api.metrics import Metrics
 from api.parameters import check_parameters
-from api.problems import install
-from api.requests import Observed, remember_errors
+from api.problems import install_problem_handlers
+from api.requests import RequestObserver, remember_errors
 from api.routes import (
     acts,
     calendars,
@@ -48,7 +48,7 @@ from api.sign_in.identity import Identity
 from ledger.ledger import Ledger
 from ledger.operations.health import ServiceHealth
 
-_SAYS = (
+_DESCRIPTION = (
     "Sổ cái thi đua: mỗi việc là một POST lên đối tượng của nó; mỗi câu hỏi là một GET, "
     "trả lời theo as_of (đã biết đến đâu) và valid_on (tính đến ngày nào)."
 )
@@ -84,7 +84,7 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     app = FastAPI(
         title="Thidua",  # generators name the client's package after it, so it is ASCII
         version=VERSION,
-        description=_SAYS,
+        description=_DESCRIPTION,
         docs_url=None,
         redoc_url=None,
         redirect_slashes=False,
@@ -98,10 +98,12 @@ def create_app(  # noqa: PLR0913 — all but two are optional
     app.state.published = published_dir
     app.state.shares_at_first = shares_at_first
     app.state.monitor_secret = monitor_secret
-    app.state.metrics = Metrics(lambda: app.state.ledger, incidents.unwell, counts=not counted_in)
+    app.state.metrics = Metrics(
+        lambda: app.state.ledger, incidents.failing_parts, counts=not counted_in
+    )
     metrics = counted_in or app.state.metrics
     app.openapi = describer(app)  # type: ignore[method-assign]
-    install(app)
+    install_problem_handlers(app)
     remember_errors(app)
     for router in (
         acts.routes(), units.router, calendars.router,
@@ -120,9 +122,9 @@ def create_app(  # noqa: PLR0913 — all but two are optional
         if isinstance(route, Route):
             _check_and_queue(route)
     app.add_middleware(TextOnly)
-    app.add_middleware(Exchange)
-    app.add_middleware(Guard, identity=identity, open_paths=monitoring.OPEN)
-    app.add_middleware(Observed, metrics=metrics, incidents=incidents, health=health)
+    app.add_middleware(ConditionalRequests)
+    app.add_middleware(Guard, identity=identity, open_paths=monitoring.MONITORING_PATHS)
+    app.add_middleware(RequestObserver, metrics=metrics, incidents=incidents, health=health)
     app.add_middleware(SecurityHeaders)
     app.add_middleware(AbsoluteForm)
     return app
@@ -144,4 +146,4 @@ class _CheckedAndQueued:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         check_parameters(self.route, scope)
-        await in_turn(self.route, scope, receive, send)
+        await serve_in_turn(self.route, scope, receive, send)

@@ -23,18 +23,18 @@ from starlette.types import Message
 from api.characters import must_be_text
 from api.heavy_work import LARGE_BODIES
 from api.problems import NotServed
-from ledger.acts.faults import part_of
+from ledger.acts.faults import types_at_path
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
 from ledger.kernel.json_input import (
     fault_of,
-    faults_of_form,
     parse_json,
     printable_excerpt,
+    validation_errors,
     whole_number,
 )
 from ledger.kernel.refusals import Fault, Path
-from ledger.kernel.values import position_written
+from ledger.kernel.values import parse_position
 from ledger.rulebook.leaf import NEW_POINTS
 
 BODY_BYTES = 2 * 1024 * 1024
@@ -50,7 +50,7 @@ _CHARSET = re.compile(r"charset\s*=\s*\"?([^\";\s]*)")
 _FORMS = {"application/x-www-form-urlencoded", "multipart/form-data"}
 
 
-class Route(APIRoute):
+class StrictBodyRoute(APIRoute):
     """A route whose body is limited, of an expected type, and strict where it is JSON."""
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
@@ -66,7 +66,7 @@ class Route(APIRoute):
             request = _CheckedRequest(request.scope, limited_receive(request, BODY_BYTES))
             expect_type(request, _FORMS if form else {"application/json"})
             if not form and isinstance(model, type) and issubclass(model, BaseModel):
-                request.checked_json = await _read(model, await request.body())
+                request.checked_json = await _read_json(model, await request.body())
             return await handle(request)
 
         return reading
@@ -94,7 +94,8 @@ class _CheckedRequest(Request):
 async def limited_form(request: Request, limit: int, **limits: int) -> AsyncIterator[FormData]:
     """Read a form, and close its files after the block. `limits` are those of `Request.form`.
 
-    Raises NotServed if it exceeds `limit` bytes (413) or has unstorable characters (422).
+    Raises NotServed if it exceeds `limit` bytes or `FORM_CHARACTERS` (413), or has unstorable
+    characters or a field name that is too long or too deeply nested (422).
     """
     async with Request(request.scope, limited_receive(request, limit)).form(**limits) as form:
         _check_texts(form)
@@ -113,7 +114,7 @@ def _check_texts(form: FormData) -> None:
         must_be_text("body", name, text)
 
 
-async def _read(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value
+async def _read_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 — any JSON value
     """Parse a JSON body strictly; a large one in a queued thread, to keep the event loop free."""
     if len(body) <= _LIGHT_BYTES:
         return strict_json(model, body)
@@ -122,7 +123,10 @@ async def _read(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 —
 
 
 def expect_type(request: Request, media_types: set[str] | frozenset[str]) -> str:
-    """Return the body's media type. Raises NotServed (415) if it is unexpected or compressed."""
+    """Return the body's media type, having checked it and the body's encoding.
+
+    Raises NotServed (415) for another type, a charset other than UTF-8, or a compressed body.
+    """
     media_type, _, parameters = request.headers.get("content-type", "").lower().partition(";")
     media_type = media_type.strip()
     charset = next(iter(_CHARSET.findall(parameters)), "utf-8")
@@ -152,7 +156,7 @@ def limited_receive(request: Request, limit: int) -> Callable[[], Coroutine[Any,
 
     async def receive() -> Message:
         nonlocal bytes_read
-        declared_bytes = position_written(content_length)
+        declared_bytes = parse_position(content_length)
         if declared_bytes is None or declared_bytes > limit:
             raise _too_large(limit)
         message = await request.receive()
@@ -165,7 +169,7 @@ def limited_receive(request: Request, limit: int) -> Callable[[], Coroutine[Any,
     return receive
 
 
-async def content(request: Request, limit: int) -> bytes:
+async def read_body(request: Request, limit: int) -> bytes:
     """Return a body's bytes. Raises NotServed (413) if there are more than `limit`."""
     return await Request(request.scope, limited_receive(request, limit)).body()
 
@@ -177,13 +181,20 @@ def strict_json(model: type[BaseModel], body: bytes) -> Any:  # noqa: ANN401 —
     every fault, for valid JSON that does not fit the model.
     """
     value = _parse_body(body)
-    if faults := faults_of_form(model, value, body.decode()):
-        details = [{**d, "loc": ("body", *d["loc"]), "fault": _helpful(model, d)} for d in faults]
+    if faults := validation_errors(model, value, body.decode()):
+        details = [
+            {
+                **detail,
+                "loc": ("body", *detail["loc"]),
+                "fault": _fault_with_field_names(model, detail),
+            }
+            for detail in faults
+        ]
         raise PartlyReadError(details, body=value)
     return value
 
 
-def _helpful(model: type[BaseModel], detail: ErrorDetails) -> Fault | None:
+def _fault_with_field_names(model: type[BaseModel], detail: ErrorDetails) -> Fault | None:
     """Return a fault that names the right fields, for an unknown field or a missing object."""
     path = detail["loc"]
     if detail["type"] == "extra_forbidden":
@@ -203,7 +214,7 @@ def _helpful(model: type[BaseModel], detail: ErrorDetails) -> Fault | None:
 
 def _field_names(model: type[BaseModel], path: Path) -> list[str]:
     """Return the fields of the object at a path in a request body."""
-    kinds = part_of(model, path) or ()
+    kinds = types_at_path(model, path) or ()
     return [*dict.fromkeys(name for kind in kinds for name in getattr(kind, "model_fields", ()))]
 
 

@@ -9,7 +9,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from api.problems import NotServed, field_problem, pointer, problem, respond
+from api.problems import NotServed, field_problem, pointer, problem, respond_with_problem
 from ledger.kernel import patterns as re
 from ledger.kernel.json_input import printable_excerpt
 from ledger.kernel.refusals import Fault
@@ -49,5 +49,5 @@ class TextOnly:
             except NotServed as refused:
                 refusal = problem(refused.status_code, refused.detail, errors=refused.errors)
                 # In a thread, because rendering an error page queries the ledger.
-                answer = await run_in_threadpool(respond, request, refusal)
+                answer = await run_in_threadpool(respond_with_problem, request, refusal)
         await answer(scope, receive, send)

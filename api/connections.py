@@ -25,18 +25,18 @@ from uvicorn.server import ServerState
 
 SPARE_FILES = 100
 """Files that stay free: the database's connections, the log's files, uploads, new connections."""
-FEWEST = 16
-MOST = 10_000
+MIN_CONNECTIONS = 16
+MAX_CONNECTIONS = 10_000
 """The bounds of a process's connection limit."""
 OPEN_FILES = 65_536
 """How many files the process allows itself to open where its hard limit is higher."""
 
-SECONDS_FOR_EACH = 0.0001
+PAUSE_PER_CONNECTION = 0.0001
 """The pause after accepting a connection, per connection that the process holds. So the process
 with fewer connections accepts more."""
-SECONDS_MOST = 0.002
+LONGEST_PAUSE = 0.002
 """The longest such pause: new clients must not wait either."""
-AT_ONCE = 4
+MAX_ACCEPTED_AT_ONCE = 4
 """The most connections accepted at once, to catch up after a busy loop prolonged a pause."""
 SECONDS_WITHOUT_FILES = 1.0
 """How long it waits where no more files can be opened."""
@@ -47,7 +47,7 @@ BYTES_PER_SECOND = 1000
 """How fast a body must arrive after the first time limit."""
 
 
-class Waiting(Enum):
+class WaitStage(Enum):
     """What a connection is waiting for."""
 
     HEAD = "the head of a request"
@@ -58,11 +58,11 @@ class Waiting(Enum):
 
 
 PATIENCE = {
-    Waiting.HEAD: 15.0,
-    Waiting.BODY: 20.0,
-    Waiting.READER: 60.0,
-    Waiting.CLOSING: 15.0,
-    Waiting.WORK: float("inf"),
+    WaitStage.HEAD: 15.0,
+    WaitStage.BODY: 20.0,
+    WaitStage.READER: 60.0,
+    WaitStage.CLOSING: 15.0,
+    WaitStage.WORK: float("inf"),
 }
 """The time limits for clients, in seconds."""
 
@@ -77,7 +77,7 @@ class Connections(ServerState):
         self._refused = report_refusal
 
     def admit(self, new: PatientProtocol) -> None:
-        """Close an idle connection for a new one; refuse the new one if all others are in use."""
+        """If over the limit, drop the longest idle connection; with none, refuse the new one."""
         if len(self.connections) <= self.limit:
             return
         connections = cast("set[PatientProtocol]", self.connections)
@@ -91,13 +91,13 @@ class Connections(ServerState):
             "nối chờ lâu nhất mà chưa gửi yêu cầu được đóng để nhận kết nối mới"
         )
 
-    def wait_on(self, seconds: float) -> None:
+    def enforce_time_limits(self, seconds: float) -> None:
         """Check the time limits of every connection, and close those that exceed one."""
         for connection in cast("set[PatientProtocol]", self.connections).copy():
             connection.wait_on(seconds)
 
 
-class Accepting:
+class Acceptor:
     """Takes new connections from a socket on which several processes listen, a few at a time.
 
     asyncio takes all that are waiting. Then the process that wakes first serves a whole crowd, and
@@ -114,28 +114,32 @@ class Accepting:
 
         `make_protocol` returns the protocol of a connection; `connections` are this process's.
         """
-        self._listening, self._made, self._held = listening, make_protocol, connections
+        self._listening, self._make_protocol, self._connections = (
+            listening,
+            make_protocol,
+            connections,
+        )
         self._loop = asyncio.get_running_loop()
-        self._begun: set[asyncio.Task[Any]] = set()
+        self._handshakes: set[asyncio.Task[Any]] = set()
         self._closed = False
         listening.settimeout(0)
         listening.listen(QUEUE)
-        self._go_on()
+        self._resume()
 
     def close(self) -> None:
         """Take no more connections."""
         self._closed = True
         self._loop.remove_reader(self._listening)
 
-    def _go_on(self) -> None:
+    def _resume(self) -> None:
         if not self._closed:
             self._loop.add_reader(self._listening, self._accept)
 
     def _after_pause(self, began: float) -> None:
-        """Make up for the turns that a busy loop has missed, so that new clients wait less."""
-        missed_turns = int((self._loop.time() - began) / SECONDS_MOST)
-        if self._closed or not self._accept(min(missed_turns, AT_ONCE)):
-            self._go_on()
+        """Resume accepting; if a busy loop prolonged the pause, accept a few at once."""
+        missed_turns = int((self._loop.time() - began) / LONGEST_PAUSE)
+        if self._closed or not self._accept(min(missed_turns, MAX_ACCEPTED_AT_ONCE)):
+            self._resume()
 
     def _accept(self, most: int = 1) -> bool:
         """Take waiting connections; return whether a pause has begun."""
@@ -143,12 +147,12 @@ class Accepting:
         try:
             for _ in range(most):
                 client, _ = self._listening.accept()
-                pause = min(len(self._held) * SECONDS_FOR_EACH, SECONDS_MOST)
+                pause = min(len(self._connections) * PAUSE_PER_CONNECTION, LONGEST_PAUSE)
                 client.settimeout(0)
-                beginning = self._loop.connect_accepted_socket(self._made, client)
+                beginning = self._loop.connect_accepted_socket(self._make_protocol, client)
                 task = self._loop.create_task(beginning)
-                self._begun.add(task)
-                task.add_done_callback(self._begun.discard)
+                self._handshakes.add(task)
+                task.add_done_callback(self._handshakes.discard)
         except BlockingIOError, InterruptedError, ConnectionAbortedError:
             pass  # another process has taken it, or the client has left
         except OSError:
@@ -163,7 +167,7 @@ class Accepting:
 class PatientProtocol(H11Protocol):
     """uvicorn's protocol with time limits."""
 
-    patience = PATIENCE[Waiting.HEAD]
+    patience = PATIENCE[WaitStage.HEAD]
     heard_at = 0.0
     """When the client last sent something, by the clock of the event loop."""
     _dropped = False
@@ -172,33 +176,38 @@ class PatientProtocol(H11Protocol):
         """Accept the connection if there is room."""
         super().connection_made(transport)
         self.heard_at = self.loop.time()
-        self._at: tuple[Waiting, Any] = (Waiting.HEAD, None)
+        self._at: tuple[WaitStage, Any] = (WaitStage.HEAD, None)
         cast("Connections", self.server_state).admit(self)
 
     def data_received(self, data: bytes) -> None:
-        """Take data; a body that comes fast enough is waited for."""
+        """Take data; each part of a body extends its time limit, by `BYTES_PER_SECOND`."""
         self.heard_at = self.loop.time()
-        if self.stage() is Waiting.BODY:
+        if self.stage() is WaitStage.BODY:
             extra_seconds = len(data) / BYTES_PER_SECOND
-            self.patience = min(self.patience + extra_seconds, PATIENCE[Waiting.BODY])
+            self.patience = min(self.patience + extra_seconds, PATIENCE[WaitStage.BODY])
         super().data_received(data)
 
-    def stage(self) -> Waiting:
+    def stage(self) -> WaitStage:
         """Return what is being waited for."""
         if self.transport.is_closing():
-            return Waiting.CLOSING
+            return WaitStage.CLOSING
         if self.flow.write_paused:
-            return Waiting.READER
+            return WaitStage.READER
         if self._between_requests():
-            return Waiting.HEAD
-        return Waiting.BODY if self.cycle.more_body and not self.flow.read_paused else Waiting.WORK
+            return WaitStage.HEAD
+        return (
+            WaitStage.BODY if self.cycle.more_body and not self.flow.read_paused else WaitStage.WORK
+        )
 
     def _between_requests(self) -> bool:
         cycle: RequestResponseCycle | None = self.cycle
         return cycle is None or cycle.response_complete
 
     def wait_on(self, seconds: float) -> None:
-        """Check the time limit, and close the connection if the client exceeded it."""
+        """Count `seconds` against the time limit, and drop the connection if it is used up.
+
+        The limit starts afresh with each stage and each request.
+        """
         phase = self.stage(), self.cycle
         if phase != self._at:
             self._at, self.patience = phase, PATIENCE[phase[0]]
@@ -208,8 +217,8 @@ class PatientProtocol(H11Protocol):
             self.drop()
 
     def may_be_dropped(self) -> bool:
-        """Return whether the connection is idle and not already being closed."""
-        return not self._dropped and self.stage() in {Waiting.HEAD, Waiting.CLOSING}
+        """Return whether the connection awaits a request or is closing, and is not dropped."""
+        return not self._dropped and self.stage() in {WaitStage.HEAD, WaitStage.CLOSING}
 
     def drop(self) -> None:
         """Close the connection without a response."""
@@ -225,7 +234,7 @@ class PatientProtocol(H11Protocol):
         self.transport.close()
 
 
-def room() -> int:
+def connection_capacity() -> int:
     """Return how many connections the process can hold, having raised its soft limit of files."""
     soft, hard = (
         OPEN_FILES if limit == resource.RLIM_INFINITY else limit
@@ -235,4 +244,4 @@ def room() -> int:
         soft = min(hard, OPEN_FILES)
         resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
     open_files = sum(1 for _ in Path("/proc/self/fd").iterdir())
-    return max(FEWEST, min(MOST, soft - open_files - SPARE_FILES))
+    return max(MIN_CONNECTIONS, min(MAX_CONNECTIONS, soft - open_files - SPARE_FILES))

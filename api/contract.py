@@ -12,8 +12,8 @@ from fastapi.openapi.utils import get_openapi
 from fastapi.routing import APIRoute
 
 from api.problems import KINDS, MEDIA_TYPE, ClauseCited, FieldProblem, Problem
-from api.sign_in.guard import OPEN, OPEN_BELOW
-from api.sign_in.programs import pass_opens
+from api.sign_in.api_keys import accepts_reading_pass
+from api.sign_in.guard import OPEN_PATHS, OPEN_PREFIXES
 from api.sign_in.sessions import COOKIE
 from ledger.english import english
 from ledger.english.descriptions import in_english
@@ -43,13 +43,13 @@ def headers(**says: str) -> dict[str, Any]:
     }
 
 
-NEXT = 'trang sau, với rel="next"; không có ở trang cuối'
+NEXT_PAGE_DESCRIPTION = 'trang sau, với rel="next"; không có ở trang cuối'
 """The description of the Link header of a paginated response."""
 
-READ = errors(403, 404, 422)
+QUERY_ERRORS = errors(403, 404, 422)
 """The error responses that a query may give."""
 
-GENERATED = "openapi.json"
+OPENAPI_FILE = "openapi.json"
 """The description's file in this package, which `python -m ledger.docs` writes from the routes.
 
 To compute it takes seconds and some 80 MB, which each process of a service would keep.
@@ -57,11 +57,11 @@ To compute it takes seconds and some 80 MB, which each process of a service woul
 
 
 def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
-    """Return the function that reads the description, or computes it if routes were added."""
+    """Return the function that reads the description, or computes it if the routes differ."""
 
     def describe() -> dict[str, Any]:
         if app.openapi_schema is None:
-            description: dict[str, Any] = json.loads((files("api") / GENERATED).read_bytes())
+            description: dict[str, Any] = json.loads((files("api") / OPENAPI_FILE).read_bytes())
             operation_ids = {
                 operation["operationId"]
                 for path in description["paths"].values()
@@ -70,7 +70,7 @@ def describer(app: FastAPI) -> Callable[[], dict[str, Any]]:
             routes = (route for route in app.routes if isinstance(route, APIRoute))
             if operation_ids != {route.unique_id for route in routes if route.include_in_schema}:
                 description = _compute_description(app)
-            if public := app.state.identity.public:
+            if public := app.state.identity.public_url:
                 description["servers"] = [{"url": public}]
             app.openapi_schema = description
         return app.openapi_schema
@@ -122,13 +122,13 @@ def _compute_description(app: FastAPI) -> dict[str, Any]:
     description: dict[str, Any] = in_english(original)
     schemas = description["components"]["schemas"]
     for path, operations in description["paths"].items():
-        freely = path in OPEN or path.startswith(OPEN_BELOW)
+        freely = path in OPEN_PATHS or path.startswith(OPEN_PREFIXES)
         for method, operation in operations.items():
             _complete(operation, freely=freely)
-            if pass_opens(method.upper(), path):
+            if accepts_reading_pass(method.upper(), path):
                 operation["security"] += [{"readingPass": []}, {"readingPassBasic": []}]
             for body in operation.get("requestBody", {}).get("content", {}).values():
-                list(lists_in(body["schema"], schemas))  # which states the limit of each
+                list(lists_in(body["schema"], schemas))  # run to give each array a `maxItems`
     description["paths"] = dict(starmap(_without_two_bodies, description["paths"].items()))
     return description
 
@@ -142,7 +142,9 @@ def _without_two_bodies(path: str, operations: dict[str, Any]) -> tuple[str, dic
 
 
 def _complete(operation: dict[str, Any], *, freely: bool) -> None:
-    """Add what every operation has: an English summary, credentials, and the guard's answers.
+    """Add what every operation has: an English summary, credentials, and the common errors.
+
+    `freely` means that the route needs no credentials.
 
     A route declares its Vietnamese name as `summary`. That name moves to the description, with its
     translation, and the first line of the route's docstring takes its place.

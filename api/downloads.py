@@ -25,9 +25,9 @@ def dated_name(name: str, as_of: Moment, valid_on: date | None) -> str:
 
 
 def download(body: bytes, media_type: str, name: str, as_of: CutTold | None = None) -> Response:
-    """Return a file that the browser saves under a name of plain letters.
+    """Return a file for the browser to save. `name` is not escaped, so it must be plain.
 
-    `as_of`, the point in time that it shows, goes into the header that every answer has.
+    The position of `as_of`, the point in time shown, goes into the `Ledger-Position` header.
     """
     headers = {"Content-Disposition": f'attachment; filename="{name}"'}
     if as_of is not None:

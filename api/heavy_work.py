@@ -41,11 +41,11 @@ class WorkQueue:
     """Gives turns in the order of arrival; each turn brings a thread of its own."""
 
     def __init__(self, *, at_once: int, waiting: int, lapses: float = 10.0) -> None:
-        """Take how many requests have their turn at a time, and how many more may wait.
+        """`at_once` requests have their turn at a time, and `waiting` more may wait.
 
-        `lapses`: after how many seconds the turn of one ledger among many makes way for others.
+        With many ledgers, a turn stops counting against `at_once` after `lapses` seconds.
         """
-        self.at_once, self.waiting, self.lapses = at_once, waiting, lapses
+        self.at_once, self.max_waiting, self.lapse_seconds = at_once, waiting, lapses
         self._turns: RunVar[Semaphore | None] = RunVar("turns")
 
     @asynccontextmanager
@@ -60,21 +60,31 @@ class WorkQueue:
 
         Raises NotServed (503) if the queue is full or the wait too long, unless `patient`.
         """
+        process_turns = self._process_turns()
+        with ExitStack() as turn, move_on_after(math.inf if patient else WAIT_SECONDS):
+            if share is not None:
+                release_ledger_turn = await self._acquire(share.turns_in(self), patient=patient)
+                turn.callback(release_ledger_turn)
+            # The process's turn has a stack of its own, so that it can be released early.
+            process_turn = turn.enter_context(ExitStack())
+            process_turn.callback(await self._acquire(process_turns, patient=patient))
+            if share is not None:
+                lapse_timer = get_running_loop().call_later(self.lapse_seconds, process_turn.close)
+                turn.callback(lapse_timer.cancel)
+            turn.enter_context(_extra_thread())
+            return turn.pop_all()
+        raise _busy()  # the wait timed out, and leaving the block has released what it had got
+
+    def _process_turns(self) -> Semaphore:
+        """Return the turns that all ledgers share; each event loop makes its own on first use."""
         if (turns := self._turns.get(None)) is None:
-            self._turns.set(turns := Semaphore(self.at_once, fast_acquire=True))
-        with ExitStack() as stack, move_on_after(math.inf if patient else WAIT_SECONDS):
-            if share is not None:
-                stack.callback(await self._acquire(share.of(self), patient=patient))
-            in_process = stack.enter_context(ExitStack())
-            in_process.callback(await self._acquire(turns, patient=patient))
-            if share is not None:
-                stack.callback(get_running_loop().call_later(self.lapses, in_process.close).cancel)
-            stack.enter_context(_own_thread())
-            return stack.pop_all()
-        raise _busy()
+            turns = Semaphore(self.at_once, fast_acquire=True)
+            self._turns.set(turns)
+        return turns
 
     async def _acquire(self, turns: Semaphore, *, patient: bool) -> Callable[[], None]:
-        if not patient and turns.statistics().tasks_waiting >= self.waiting:
+        """Wait for one of `turns`, and return the function that releases it."""
+        if not patient and turns.statistics().tasks_waiting >= self.max_waiting:
             raise _busy()
         await turns.acquire()
         return turns.release
@@ -85,15 +95,15 @@ def _busy() -> NotServed:
 
 
 class LedgerShare:
-    """One ledger's quota: all but one of each queue's turns, and some waiting requests."""
+    """A ledger's quota: all but one of each queue's turns (at least one), and some waiters."""
 
     def __init__(self) -> None:
         """Begin with nothing taken."""
-        self.waiters = BoundedSemaphore(10)
-        self.followers = BoundedSemaphore(10)
+        self.waiters = BoundedSemaphore(10)  # blocked threads; see `waiting_thread`
+        self.followers = BoundedSemaphore(10)  # long polls; see `long_poll_slot`
         self._turns: dict[WorkQueue, Semaphore] = {}
 
-    def of(self, queue: WorkQueue) -> Semaphore:
+    def turns_in(self, queue: WorkQueue) -> Semaphore:
         """Return the ledger's turns in a queue."""
         if queue not in self._turns:
             self._turns[queue] = Semaphore(max(queue.at_once - 1, 1), fast_acquire=True)
@@ -104,12 +114,15 @@ class _Seat:
     """One request's turn for light work, which it gives up whenever it waits for anything else."""
 
     def __init__(self, share: LedgerShare) -> None:
-        self.share, self._held = share, ExitStack()
+        self.share = share
+        self._held = ExitStack()
 
     async def take(self, *, patient: bool = True) -> None:
+        """Wait for a turn. By default it is never refused, since the request has already begun."""
         self.leave()
         turn = await LIGHT.take(self.share, patient=patient)
-        self.leave()  # a streamed answer sends and receives at the same time
+        # A streamed response sends and receives at once, so the other side may hold a turn by now.
+        self.leave()
         self._held = turn
 
     def leave(self) -> None:
@@ -128,27 +141,33 @@ async def within_share(
     async def receive_in_turn() -> Message:
         seat.leave()
         message = await receive()
-        if message["type"] == "http.request":
+        if message["type"] == "http.request":  # not a disconnect, so there is work to do
             await seat.take()
         return message
 
     async def send_in_turn(message: Message) -> None:
         seat.leave()
         await send(message)
-        begins = message["type"] == "http.response.start"
-        if message.get("more_body") or (begins and _LENGTH not in dict(message["headers"])):
-            await seat.take()  # the rest of the answer is still to be made
+        if _has_more_to_generate(message):
+            await seat.take()
 
     await seat.take(patient=False)
-    before = _SEAT.set(seat)
+    token = _SEAT.set(seat)
     try:
         await app(scope, receive_in_turn, send_in_turn)
     finally:
         seat.leave()
-        _SEAT.reset(before)
+        _SEAT.reset(token)
 
 
-_LENGTH = b"content-length"
+def _has_more_to_generate(message: Message) -> bool:
+    """Return whether part of the response is still to be made after this ASGI message."""
+    if message.get("more_body"):
+        return True
+    is_start = message["type"] == "http.response.start"
+    # A response that states no length is streamed.
+    return is_start and b"content-length" not in dict(message["headers"])
+
 
 LIGHT = WorkQueue(at_once=THREADS, waiting=400, lapses=1.0)
 """All other work, if there are many ledgers."""
@@ -161,7 +180,7 @@ PASSWORDS = WorkQueue(at_once=2, waiting=100)
 LARGE_BODIES = WorkQueue(at_once=1, waiting=50)
 """Validating large JSON bodies, and redisplaying a form that was sent without a session."""
 WATCHING = WorkQueue(at_once=1, waiting=400, lapses=1.0)
-"""The page of a season; see `api.pages.watching`."""
+"""The page of a season; see `api.pages.shared_answers`."""
 FOLLOWING = WorkQueue(at_once=1, waiting=400, lapses=1.0)
 """Long polls of the event journal. One command wakes them all, and they respond one by one."""
 
@@ -193,51 +212,60 @@ def queue_of(method: str, path: str) -> WorkQueue | None:
     )
 
 
-async def in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> None:
+async def serve_in_turn(route: Route, scope: Scope, receive: Receive, send: Send) -> None:
     """Serve a request by its route; if the route is heavy, wait for a turn in its queue.
 
     The turn lasts from the end of the request's body to the start of the response, so a slow
     client keeps nobody waiting.
     """
     queue = queue_of(scope["method"], route.path)
-    IDLE_THREAD.set(only_waiting)  # each request has its own context
-    if queue is None:
-        before = READING_TURN.set(_turn_in_thread)
-        try:
-            await route.handle(scope, receive, send)
-        finally:
-            READING_TURN.reset(before)
+    # Tell the journal how its threads may block. No reset: each request has its own context.
+    IDLE_THREAD.set(waiting_thread)
+    if queue is not None:
+        await _serve_heavy(queue, route, scope, receive, send)
         return
-    scope.setdefault("state", {})["came"] = monotonic()
-    async with AsyncExitStack() as stack:
+    # A light request may still have to parse a Word file; the parser then enters `READING_TURN`.
+    token = READING_TURN.set(_files_turn_in_thread)
+    try:
+        await route.handle(scope, receive, send)
+    finally:
+        READING_TURN.reset(token)
 
-        async def wait() -> None:
+
+async def _serve_heavy(
+    queue: WorkQueue, route: Route, scope: Scope, receive: Receive, send: Send
+) -> None:
+    scope.setdefault("state", {})["came"] = monotonic()  # arrival time, for `shared_answer`
+    async with AsyncExitStack() as turn:
+
+        async def swap_seat_for_turn() -> None:
             if seat := _SEAT.get():
                 seat.leave()
-            await stack.enter_async_context(queue.turn())
+            await turn.enter_async_context(queue.turn())
 
         async def receive_and_wait() -> Message:
             message = await receive()
-            if message["type"] == "http.request" and not message.get("more_body"):
-                await wait()
+            is_end_of_body = message["type"] == "http.request" and not message.get("more_body")
+            if is_end_of_body:
+                await swap_seat_for_turn()
             return message
 
         async def release_and_send(message: Message) -> None:
-            await stack.aclose()
+            await turn.aclose()
             await send(message)
 
-        if scope["method"] == "GET":
-            await wait()
-        await route.handle(
-            scope, receive if scope["method"] == "GET" else receive_and_wait, release_and_send
-        )
+        if scope["method"] == "GET":  # no body to wait for
+            await swap_seat_for_turn()
+            await route.handle(scope, receive, release_and_send)
+        else:
+            await route.handle(scope, receive_and_wait, release_and_send)
 
 
 @contextmanager
-def _turn_in_thread() -> Iterator[None]:
+def _files_turn_in_thread() -> Iterator[None]:
     """Hold a `FILES` turn from a light request's thread. Raises NotServed (503) if busy."""
     seat = _SEAT.get()
-    with only_waiting() as may_wait:
+    with waiting_thread() as may_wait:
         if not may_wait:
             raise _busy()
         turn = from_thread.run(FILES.take, seat.share if seat else None)
@@ -247,6 +275,7 @@ def _turn_in_thread() -> Iterator[None]:
         from_thread.run_sync(turn.close)
 
 
+# The process's limits on blocked threads and on long polls; `LedgerShare` has each ledger's.
 _WAITERS = BoundedSemaphore(50)
 _FOLLOWERS = BoundedSemaphore(50)
 STOPPING = Event()
@@ -254,13 +283,14 @@ STOPPING = Event()
 
 
 @contextmanager
-def only_waiting() -> Iterator[bool]:
+def waiting_thread() -> Iterator[bool]:
     """Let a thread block without counting against the thread limit; yield False if too many do."""
     seat = _SEAT.get()
     with ExitStack() as stack:
         if not _try_admit(stack, seat.share.waiters if seat else None, _WAITERS):
             yield False
             return
+        # The thread limit and the seat belong to the event loop, so they are changed there.
         from_thread.run_sync(_add_threads, 1)
         stack.callback(from_thread.run_sync, _add_threads, -1)
         if seat:
@@ -269,7 +299,7 @@ def only_waiting() -> Iterator[bool]:
 
 
 @contextmanager
-def following() -> Iterator[bool]:
+def long_poll_slot() -> Iterator[bool]:
     """Let a request wait for events in the event loop; yield False if too many wait.
 
     These are counted separately, so that they cannot crowd out a command that waits for the
@@ -282,15 +312,16 @@ def following() -> Iterator[bool]:
 
 
 def _try_admit(stack: ExitStack, *limits: BoundedSemaphore | None) -> bool:
-    for waiters in filter(None, limits):
-        if not waiters.acquire(blocking=False):
+    """Take a slot of each limit until `stack` closes; return False at once if one is full."""
+    for limit in filter(None, limits):
+        if not limit.acquire(blocking=False):
             return False
-        stack.callback(waiters.release)
+        stack.callback(limit.release)
     return True
 
 
 @contextmanager
-def _own_thread() -> Iterator[None]:
+def _extra_thread() -> Iterator[None]:
     """Allow one more thread within the block, so that light requests keep all of theirs."""
     _add_threads(1)
     try:

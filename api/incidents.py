@@ -24,7 +24,7 @@ from api.sign_in.keys import OLD_KEYS
 from api.tracebacks import safe_traceback
 from ledger.kernel.values import VIETNAM
 
-LOOK_SECONDS = 3.0
+CHECK_SECONDS = 3.0
 """How often the parts of the service are checked."""
 FIRST_REMINDER_SECONDS = 60.0
 REMINDERS_GROW = 5
@@ -47,17 +47,17 @@ class _Incident:
     """One cause, from the first failure to the end."""
 
     cause: Cause
-    seen: bool
+    is_checkable: bool
     """Whether it can be checked, so that its end is known for certain."""
     since: datetime
     last: datetime
-    times: int = 0
+    failures: int = 0
     """How many failures it has caused."""
-    reported_times: int = 0
+    reported_failures: int = 0
     ids: deque[str] = field(default_factory=lambda: deque(maxlen=IDS_SHOWN))
     words: str | None = None
     """What was reported of the cause; None: nothing yet."""
-    named: bool = False
+    has_reported_request: bool = False
     """Whether a failed request's id was reported; a health check may find the cause earlier."""
     remind_at: float = 0.0
     interval: float = FIRST_REMINDER_SECONDS
@@ -74,10 +74,10 @@ class Incidents:
     ) -> None:
         """Take the health check, which returns causes by part, and a masker of secrets."""
         self._faults, self._clean = faults, clean
-        self._known: dict[str, _Incident] = {}
+        self._open_incidents: dict[str, _Incident] = {}
         self._lock = threading.Lock()
         self._news = threading.Event()
-        self._leaving = False
+        self._is_stopping = False
         self._thread = threading.Thread(target=self._run, name="incidents", daemon=True)
 
     def report(
@@ -94,23 +94,25 @@ class Incidents:
         self, name: str, cause: Cause, request: str | None, *, is_checkable: bool, failures: int
     ) -> None:
         with self._lock:
-            if name not in self._known:
-                if len(self._known) >= KINDS_MAX:
+            if name not in self._open_incidents:
+                if len(self._open_incidents) >= KINDS_MAX:
                     return
-                self._known[name] = _Incident(cause, is_checkable, _now(), _now())
+                self._open_incidents[name] = _Incident(cause, is_checkable, _now(), _now())
                 self._news.set()
-            incident = self._known[name]
+            incident = self._open_incidents[name]
             incident.last = _now()
-            incident.times += failures
+            incident.failures += failures
             if request is not None:
                 incident.ids.append(request)
-                if not incident.named:
+                if not incident.has_reported_request:
                     self._news.set()
 
-    def unwell(self) -> frozenset[str]:
-        """Return the names of the parts that a health check or a request found failing."""
+    def failing_parts(self) -> frozenset[str]:
+        """Return the names of the open incidents that the periodic health check covers."""
         with self._lock:
-            return frozenset(name for name, incident in self._known.items() if incident.seen)
+            return frozenset(
+                name for name, incident in self._open_incidents.items() if incident.is_checkable
+            )
 
     def __enter__(self) -> Self:
         """Start the thread that checks and reports."""
@@ -119,31 +121,34 @@ class Incidents:
 
     def __exit__(self, *_: object) -> None:
         """Report what is pending, and stop."""
-        self._leaving = True
+        self._is_stopping = True
         self._news.set()
         self._thread.join(LEAVING_SECONDS)
 
     def _run(self) -> None:
         look_at = time.monotonic()
-        while not self._leaving:
+        while not self._is_stopping:
             self._news.wait(max(0.0, look_at - time.monotonic()))
             self._news.clear()
             self._report_new()
-            if time.monotonic() >= look_at and not self._leaving:
-                self._look()
-                look_at = time.monotonic() + LOOK_SECONDS
+            if time.monotonic() >= look_at and not self._is_stopping:
+                self._check_parts()
+                look_at = time.monotonic() + CHECK_SECONDS
         self._report_new()
 
-    def _look(self) -> None:
+    def _check_parts(self) -> None:
         """Check every part, and report new, continuing and finished incidents."""
         faults = self._faults()
         for name, words in faults.items():
-            self._note(name, _saying(words), None, is_checkable=True, failures=0)
+            self._note(name, _fixed_cause(words), None, is_checkable=True, failures=0)
         self._report_new()
         with self._lock:
-            snapshot = [(name, incident, incident.times) for name, incident in self._known.items()]
+            snapshot = [
+                (name, incident, incident.failures)
+                for name, incident in self._open_incidents.items()
+            ]
         for name, incident, times in snapshot:
-            patience = QUIET_SECONDS if incident.seen else FORGOTTEN_SECONDS
+            patience = QUIET_SECONDS if incident.is_checkable else FORGOTTEN_SECONDS
             if name not in faults and (_now() - incident.last).total_seconds() >= patience:
                 self._end(name, incident, times)
             elif time.monotonic() >= incident.remind_at:
@@ -154,44 +159,47 @@ class Incidents:
         with self._lock:
             new = [
                 (name, incident, next(iter(incident.ids), None))
-                for name, incident in self._known.items()
-                if incident.words is None or (incident.ids and not incident.named)
+                for name, incident in self._open_incidents.items()
+                if incident.words is None or (incident.ids and not incident.has_reported_request)
             ]
         for name, incident, request in new:
             details = ""
             if incident.words is None:
-                cause = self._clean(cause_said(incident.cause))
-                incident.cause = _saying(cause)  # what it was found from need not be kept
+                cause = self._clean(describe_cause(incident.cause))
+                incident.cause = _fixed_cause(cause)  # what it was found from need not be kept
                 incident.words, _, details = cause.partition("\n")
                 incident.remind_at = time.monotonic() + incident.interval
-            incident.named = request is not None
-            incident.reported_times = incident.times
+            incident.has_reported_request = request is not None
+            incident.reported_failures = incident.failures
             request_note = f" (yêu cầu {request})" if request else ""
             _write(f"sự cố, {_headline(name, incident)}{request_note}", details and f"{details}\n")
 
     def _remind(self, name: str, incident: _Incident, words: str | None) -> None:
-        """Report that it continues, with its present cause, unless nothing has happened since."""
+        """Report that an incident continues, if its check still fails or it has new failures."""
         incident.interval = min(incident.interval * REMINDERS_GROW, LAST_REMINDER_SECONDS)
         incident.remind_at = time.monotonic() + incident.interval
-        if words is None and incident.times == incident.reported_times:
+        if words is None and incident.failures == incident.reported_failures:
             return
         incident.words = self._clean(words) if words else incident.words
-        incident.reported_times = incident.times
+        incident.reported_failures = incident.failures
         _write(f"vẫn còn, {_headline(name, incident)}{_summary(incident)}")
 
     def _end(self, name: str, incident: _Incident, times: int) -> None:
-        """Report that an incident is over, unless its failure count is no longer `times`."""
+        """Close an incident and report its end, unless its failure count is no longer `times`.
+
+        The end of a single failure that no health check covers is not reported.
+        """
         with self._lock:
-            if incident.times != times:
+            if incident.failures != times:
                 return  # another request has just failed of it
-            del self._known[name]
-        if incident.seen:
+            del self._open_incidents[name]
+        if incident.is_checkable:
             _write(f"đã hết, {name}{_summary(incident)}")
-        elif incident.times > 1:
+        elif incident.failures > 1:
             _write(f"không lặp lại nữa, {name}{_summary(incident)}")
 
 
-def cause_said(cause: Cause) -> str:
+def describe_cause(cause: Cause) -> str:
     """Return the words for a cause, also if finding them fails."""
     try:
         return cause()
@@ -207,9 +215,9 @@ def _summary(incident: _Incident) -> str:
     """Return in Vietnamese how long an incident has lasted, and how many failures it caused."""
     since = f"; từ {incident.since:%H:%M:%S} đến {incident.last:%H:%M:%S}"
     if not incident.ids:
-        return f"{since}, {incident.times} lần" if incident.times else since
+        return f"{since}, {incident.failures} lần" if incident.failures else since
     ids = ", ".join(incident.ids)
-    return f"{since} có {incident.times} yêu cầu không được phục vụ, gần nhất: {ids}"
+    return f"{since} có {incident.failures} yêu cầu không được phục vụ, gần nhất: {ids}"
 
 
 class IncidentHandler(logging.Handler):
@@ -228,7 +236,9 @@ class IncidentHandler(logging.Handler):
         kind, placeholder, _ = str(record.msg).partition("\n")[0].partition("%")
         kind = kind[:80].rstrip(" :")
         details = words[len(kind) :].strip(" :") if placeholder else ""
-        self._incidents.report(f"{record.name}: {kind}" if kind else record.name, _saying(details))
+        self._incidents.report(
+            f"{record.name}: {kind}" if kind else record.name, _fixed_cause(details)
+        )
 
 
 _REPORTED_ALREADY = ("Exception in ASGI application", OLD_KEYS)
@@ -256,7 +266,7 @@ def reporting_to(incidents: Incidents) -> Iterator[None]:
         logging.getLogger().removeHandler(handler)
 
 
-def _saying(words: str) -> Cause:
+def _fixed_cause(words: str) -> Cause:
     return lambda: words
 
 

@@ -1,4 +1,9 @@
-"""The service's process: its socket, its signals, and the order of startup and shutdown."""
+"""The service's process: its socket, its signals, and the order of startup and shutdown.
+
+The main process binds the socket and checks the ledger. It may then start worker processes, which
+share the socket and get their settings in a "handover". With THIDUA_LEDGERS, a `Switchboard` serves
+the many ledgers of a "register" instead of one. "Incidents" are operational faults to be reported.
+"""
 
 import asyncio
 import contextlib
@@ -20,13 +25,13 @@ import uvicorn
 from anyio import to_thread
 from starlette.types import ASGIApp
 
-from api.connections import Accepting, Connections, PatientProtocol, room
+from api.connections import Acceptor, Connections, PatientProtocol, connection_capacity
 from api.heavy_work import STOPPING, THREADS
 from api.incidents import Incidents, reporting_to
 from api.metrics import shared_counters
 from api.opening import (
-    FAULT,
-    UNSENT,
+    EXIT_FAULT,
+    MAIL_INCIDENT,
     CannotServe,
     ServedLedger,
     believed,
@@ -38,15 +43,15 @@ from api.sign_in.demo_issuer import demo_issuer
 from api.sign_in.identity import Identity
 from api.sign_in.keys import OLD_KEYS
 from api.switchboard.application import Switchboard, limits_of
-from api.workers import Reported, Workers, handed_over
-from ledger.exports.reporting.keeping import ReportKeeper
+from api.workers import WorkerIncidents, Workers, read_handover
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.server.replication import waits_limited
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated
-from ledger.kernel.system_errors import why
+from ledger.kernel.system_errors import os_error_reason
 from ledger.ledger import Ledger
-from ledger.log.running import Running
+from ledger.log.running import LogThread
 from ledger.mail.delivery import delivering
 from ledger.operations.background_verification import BackgroundVerification
 from ledger.operations.bootstrap import (
@@ -59,16 +64,16 @@ from ledger.operations.health import ServiceHealth
 from ledger.operations.hosting.register import Register, open_register
 from ledger.settings import Settings
 
-__all__ = ["CannotServe", "believed", "run", "serve", "work"]
+__all__ = ["CannotServe", "believed", "run", "run_worker", "serve"]
 
 _UNFINISHED = "Dịch vụ dừng khi còn việc chưa xong; việc chưa được trả lời cần gửi lại."
 GRACE_SECONDS = 10
 """How long open requests may take to finish after a stop signal."""
 
-ENDED_SECONDS = 45
+FORCED_EXIT_SECONDS = 45
 """The time after a stop signal at which the process exits, whatever is still running."""
 
-WORKERS_MOST = 8
+MAX_DEFAULT_WORKERS = 8
 """More processes than this must be asked for by THIDUA_WORKERS."""
 
 COLLECTING = (200_000, 20, 50)
@@ -87,7 +92,7 @@ class _Server(uvicorn.Server):
         """Take the settings and the connections."""
         super().__init__(config)
         self.server_state = self.connections = connections
-        self._at_work: set[object] = set()
+        self._last_threaded_jobs: set[object] = set()
 
     @contextlib.contextmanager
     def capture_signals(self) -> Iterator[None]:
@@ -97,7 +102,7 @@ class _Server(uvicorn.Server):
     async def startup(self, sockets: list[socket.socket] | None = None) -> None:
         """Start, and report it once requests are served."""
         to_thread.current_default_thread_limiter().total_tokens = THREADS
-        await super().startup([])
+        await super().startup(sockets=[])  # our own `Acceptor`s take the connections, not uvicorn
         make_protocol = partial(
             PatientProtocol,
             config=self.config,
@@ -106,7 +111,7 @@ class _Server(uvicorn.Server):
         )
         connections = self.connections.connections
         self._accepting = [
-            Accepting(listening, make_protocol, connections) for listening in sockets or ()
+            Acceptor(listening, make_protocol, connections) for listening in sockets or ()
         ]
         if self.started:
             self.ready()
@@ -131,16 +136,22 @@ class _Server(uvicorn.Server):
                 runner.close()
 
     async def on_tick(self, counter: int) -> bool:
-        """Do what is due ten times a second."""
+        """Once a second, enforce the connections' time limits and send a sign of life."""
         if counter % _TICKS_A_SECOND == 0:
-            self.connections.wait_on(1.0)
-            threads = to_thread.current_default_thread_limiter()
-            at_work = set(threads.statistics().borrowers)
-            if threads.available_tokens > 0 or at_work != self._at_work:
-                self.alive()  # neither the loop nor all threads are stuck
-            self._at_work = at_work
+            self.connections.enforce_time_limits(1.0)
+            self._report_alive_unless_stuck()
         return await super().on_tick(counter)
 
+    def _report_alive_unless_stuck(self) -> None:
+        """Call `alive`, unless all threads are still busy with the same jobs as a second ago."""
+        thread_limiter = to_thread.current_default_thread_limiter()
+        jobs = set(thread_limiter.statistics().borrowers)
+        has_free_thread = thread_limiter.available_tokens > 0
+        if has_free_thread or jobs != self._last_threaded_jobs:
+            self.alive()
+        self._last_threaded_jobs = jobs
+
+    # Callbacks, which the module's `run` replaces.
     ready: Callable[[], None] = staticmethod(lambda: None)
     alive: Callable[[], None] = staticmethod(lambda: None)
 
@@ -148,7 +159,7 @@ class _Server(uvicorn.Server):
 _TICKS_A_SECOND = 10
 
 
-def listening(host: str, port: int) -> socket.socket:
+def bind_listener(host: str, port: int) -> socket.socket:
     """Return a bound socket. Raises CannotServe if the port is in use or not permitted."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     # asyncio switches Nagle's algorithm off only where the protocol is named; with it on, the body
@@ -165,7 +176,7 @@ def listening(host: str, port: int) -> socket.socket:
         says = {
             errno.EADDRINUSE: f"cổng {port} ở {host} đang có chương trình khác dùng",
             errno.EACCES: f"không được phép dùng cổng {port} ở {host}",
-        }.get(error.errno or 0, f"không nghe được ở {host}, cổng {port}: {why(error)}")
+        }.get(error.errno or 0, f"không nghe được ở {host}, cổng {port}: {os_error_reason(error)}")
         raise CannotServe(both(f"{says}; hãy đặt HOST hoặc PORT khác", english)) from error
     return listener
 
@@ -178,19 +189,19 @@ def address_of(listener: socket.socket) -> str:
 
 def run(
     app: ASGIApp,
-    made: socket.socket,
+    listener: socket.socket,
     ready: Callable[[], None] = lambda: None,
-    crowded: Callable[[str], None] = lambda _: None,
-    stopped: Callable[[], bool] = lambda: False,
+    report_crowding: Callable[[str], None] = lambda _: None,
+    is_stopped: Callable[[], bool] = lambda: False,
     *,
     alive: Callable[[], None] = lambda: None,
     stopping: Callable[[], None] = lambda: None,
 ) -> None:
-    """Serve until SIGINT or SIGTERM; open requests are finished first.
+    """Serve on a bound socket until SIGINT or SIGTERM; open requests are finished first.
 
-    Calls `ready` once, and `crowded` whenever there are too many connections. Serves nothing if
-    `stopped` says that the signal came before. Calls `alive` every second while requests can be
-    served, and `stopping` at the first signal.
+    Calls `ready` once, and `report_crowding` whenever there are too many connections. Serves
+    nothing if `is_stopped` says that the signal came before. Calls `alive` every second while
+    requests can be served, and `stopping` at the first signal.
     """
     config = uvicorn.Config(
         app,
@@ -203,7 +214,7 @@ def run(
         proxy_headers=False,
         timeout_graceful_shutdown=GRACE_SECONDS,
     )
-    server = _Server(config, Connections(room(), crowded))
+    server = _Server(config, Connections(connection_capacity(), report_crowding))
     gc.collect()
     gc.freeze()  # what is there now stays; looking through it again and again stops every request
     gc.set_threshold(*COLLECTING)
@@ -211,47 +222,53 @@ def run(
     server.ready, server.alive = ready, alive
 
     def stop(_number: int, _frame: FrameType | None) -> None:
-        first, server.should_exit = not server.should_exit, True
-        if first:
+        is_first_signal = not server.should_exit
+        server.should_exit = True
+        if is_first_signal:
             STOPPING.set()
             stopping()
 
-    before = {number: signal.signal(number, stop) for number in _SIGNALS}
+    old_handlers = {number: signal.signal(number, stop) for number in _SIGNALS}
     try:
-        if not stopped():
+        if not is_stopped():
             with waits_limited():
-                server.run(sockets=[made])
+                server.run(sockets=[listener])
     finally:
-        for number, handler in before.items():
+        for number, handler in old_handlers.items():
             signal.signal(number, handler)
         STOPPING.clear()
-        made.close()
+        listener.close()
 
 
 @contextlib.contextmanager
 def _ending_in_time() -> Iterator[Callable[[], None]]:
-    """Yield a function to call at a stop signal; the process then exits within `ENDED_SECONDS`.
+    """Yield a function to call at a stop signal; it forces an exit after `FORCED_EXIT_SECONDS`.
 
     Python cannot interrupt a thread, and waits for all of them before it exits. Nothing is lost
     by exiting without them: a command is answered only after it is stored.
     """
 
-    def leave(status: int) -> None:
+    def force_exit(status: int) -> None:
         with contextlib.suppress(OSError):
             _complain(_UNFINISHED)
             sys.stderr.flush()
         os._exit(status)
 
-    before = set(threading.enumerate())
-    timer = threading.Timer(ENDED_SECONDS, leave, [FAULT])
+    earlier_threads = set(threading.enumerate())
+    timer = threading.Timer(FORCED_EXIT_SECONDS, force_exit, [EXIT_FAULT])
     timer.daemon = True
     try:
         yield timer.start
-        left = [t for t in threading.enumerate() if not t.daemon and t not in before]
-        for thread in left if timer.is_alive() else ():
-            thread.join(2.0)  # an idle one is just ending
-            if thread.is_alive():
-                leave(0)
+        new_threads = [
+            thread
+            for thread in threading.enumerate()
+            if not thread.daemon and thread not in earlier_threads
+        ]
+        if timer.is_alive():  # a stop signal came; do not let a stuck thread delay the exit
+            for thread in new_threads:
+                thread.join(2.0)  # an idle one is just ending
+                if thread.is_alive():
+                    force_exit(0)
     finally:
         timer.cancel()
 
@@ -273,17 +290,18 @@ def serve(
 
     `greet` returns the text printed after the first line. `demo_only` returns whether a ledger
     holds only the demo season. `worker` is the command line of a worker process, which calls
-    `work`; without it there is one process only, whatever the settings say.
+    `run_worker`; without it there is one process only, whatever the settings say.
 
     With THIDUA_LEDGERS, all ledgers of that register are served, each checked when opened.
     """
     stop_requested = threading.Event()
 
     def stop(_number: int, _frame: FrameType | None) -> None:
-        stop_requested.set()  # Python drops what is raised while it removes an object
+        # Set a flag too: Python ignores the exception if the signal interrupts a finalizer.
+        stop_requested.set()
         raise _Stopped
 
-    before = {number: signal.signal(number, stop) for number in _SIGNALS}
+    old_handlers = {number: signal.signal(number, stop) for number in _SIGNALS}
     try:
         if settings.ledgers is None:
             _serve(settings, fill, greet, demo_only, worker, stop_requested.is_set)
@@ -296,7 +314,7 @@ def serve(
         _complain(says)
         return status
     finally:
-        for number, handler in before.items():
+        for number, handler in old_handlers.items():
             signal.signal(number, handler)
     return 0
 
@@ -309,29 +327,29 @@ def _serve(
     worker: Sequence[str],
     is_stopped: Callable[[], bool],
 ) -> None:
-    further = _extra_worker_count(settings, worker)
-    people = believed(settings)
-    people.choosing = people.choosing._replace(demo_only=demo_only)
+    """Check and serve a single ledger, with its background jobs and worker processes."""
+    extra_workers = _extra_worker_count(settings, worker)
+    identity = _trusted_identity(settings, demo_only)
     mail = mail_of(settings)
     with (
         _ending_in_time() as count_down,
-        contextlib.closing(listening(settings.host, settings.port)) as listener,
+        contextlib.closing(bind_listener(settings.host, settings.port)) as listener,
         addresses(settings) as database,
-        contextlib.closing(ServedLedger(settings, database.service, people)) as served_ledger,
+        contextlib.closing(ServedLedger(settings, database.service, identity)) as served_ledger,
     ):
         log = served_ledger.check(database, fill)
         ledger, health = served_ledger.ledger, served_ledger.health
-        bound = settings.model_copy(update={"port": listener.getsockname()[1]})  # PORT may be 0
+        address = _with_bound_port(settings, listener).address
         greeting = ""
         with contextlib.suppress(Damaged):
-            greeting = in_chosen_language(greet(ledger)).replace(settings.address, bound.address)
-        mail = mail._replace(address=bound.address) if mail else None
+            greeting = in_chosen_language(greet(ledger)).replace(settings.address, address)
+        mail = mail._replace(base_url=address) if mail else None
         listener.listen()
         reports = _reports(settings, database, ledger, health)
         incidents = Incidents(
             lambda: {
                 **{part.value: cause for part, cause in health.faults().items()},
-                **_lagging(people),
+                **_stale_key_incident(identity),
             },
             clean=settings.without_secrets,
         )
@@ -341,65 +359,80 @@ def _serve(
             "log": log is not None,
         }
 
-        def unsent(error: Exception) -> None:
-            incidents.report(UNSENT, partial(why_unsent, error))
+        def report_unsent(error: Exception) -> None:
+            incidents.report(MAIL_INCIDENT, partial(why_unsent, error))
 
         with (
-            Running(log, say=_complain) if log else contextlib.nullcontext(),
+            LogThread(log, say=_complain) if log else contextlib.nullcontext(),
             incidents,
             reporting_to(incidents),
-            shared_counters(settings.data) if further else contextlib.nullcontext(),
-            delivering(ledger, mail, unsent) if mail else contextlib.nullcontext(),
+            shared_counters(settings.data) if extra_workers else contextlib.nullcontext(),
+            delivering(ledger, mail, report_unsent) if mail else contextlib.nullcontext(),
             reports or contextlib.nullcontext(),
             BackgroundVerification(lambda: [(settings, database.owner)]),
-            Workers(further, worker, handover, listener, incidents) as workers,
+            Workers(extra_workers, worker, handover, listener, incidents) as workers,
         ):
-            first = _First(settings, listener, incidents, workers, count_down)
-            first.run(served_ledger.application(incidents), greeting, is_stopped)
+            main_process = _MainProcess(settings, listener, incidents, workers, count_down)
+            main_process.run(served_ledger.application(incidents), greeting, is_stopped)
 
 
 def _serve_many(settings: Settings, worker: Sequence[str], is_stopped: Callable[[], bool]) -> None:
-    further = _extra_worker_count(settings, worker)
+    """Serve all ledgers of the register."""
+    extra_workers = _extra_worker_count(settings, worker)
     with (
         _ending_in_time() as count_down,
-        contextlib.closing(listening(settings.host, settings.port)) as listener,
-        open_register(settings.model_copy(update={"port": listener.getsockname()[1]})) as register,
+        contextlib.closing(bind_listener(settings.host, settings.port)) as listener,
+        open_register(_with_bound_port(settings, listener)) as register,
         contextlib.ExitStack() as running,
     ):
-        mail_of(settings)  # a fault here would be every ledger's
+        mail_of(settings)  # only to fail now if the mail settings, which all share, are wrong
         listener.listen()
-        if further:  # in a directory of this host: the register's may be shared with another
+        if extra_workers:
+            # Not in the register's directory, which another host may share.
             running.enter_context(shared_counters(Path(tempfile.gettempdir())))
-        app = Switchboard(register, limits=limits_of(further + 1, first=True))
+        app = Switchboard(register, limits=limits_of(extra_workers + 1, first=True))
         handover = {
             "settings": _dump_settings(register.service),
             "server": register.server,
-            "processes": further + 1,
+            "processes": extra_workers + 1,
         }
         with (
             app,
             reporting_to(app.incidents),
             BackgroundVerification(app.ledgers.checked_ledgers),
-            Workers(further, worker, handover, listener, app.incidents) as workers,
+            Workers(extra_workers, worker, handover, listener, app.incidents) as workers,
         ):
             greeting = f"{len(register.names())} sổ trong {register.directory}"
-            _First(settings, listener, app.incidents, workers, count_down).run(
+            _MainProcess(settings, listener, app.incidents, workers, count_down).run(
                 app, greeting, is_stopped
             )
 
 
-class _First(NamedTuple):
+def _trusted_identity(settings: Settings, demo_only: Callable[[Ledger], bool]) -> Identity:
+    """Return the trusted identity providers and sessions, with `demo_only` as the demo test."""
+    identity = believed(settings)
+    identity.choosing = identity.choosing._replace(demo_only=demo_only)
+    return identity
+
+
+def _with_bound_port(settings: Settings, listener: socket.socket) -> Settings:
+    """Return the settings with the port in use; if PORT is 0, the system has picked one."""
+    return settings.model_copy(update={"port": listener.getsockname()[1]})
+
+
+class _MainProcess(NamedTuple):
     """The service's main process, which reports for all workers and stops them."""
 
     settings: Settings
-    made: socket.socket
+    listener: socket.socket
     incidents: Incidents
     workers: Workers
     count_down: Callable[[], None]
+    """Starts the timer of the forced exit."""
 
-    def run(self, app: ASGIApp, greeting: str, stopped: Callable[[], bool]) -> None:
+    def run(self, app: ASGIApp, greeting: str, is_stopped: Callable[[], bool]) -> None:
         """Answer requests until a signal comes."""
-        settings, url = self.settings, address_of(self.made)
+        settings, url = self.settings, address_of(self.listener)
         ready_word = in_chosen_language(both("Sẵn sàng", "Ready"))
 
         def ready() -> None:
@@ -414,34 +447,34 @@ class _First(NamedTuple):
             self.incidents.report("quá nhiều kết nối", lambda: words)
 
         alive = partial(_notify, settings, "WATCHDOG=1") if settings.watchdog else lambda: None
-        run(app, self.made, ready, report_crowding, stopped, alive=alive, stopping=stopping)
+        run(app, self.listener, ready, report_crowding, is_stopped, alive=alive, stopping=stopping)
 
 
-def work(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
-    """Answer requests as a further process of a service, until that tells it to stop."""
-    handover = handed_over()
+def run_worker(demo_only: Callable[[Ledger], bool] = lambda _: False) -> None:
+    """Answer requests as a worker process, until a signal comes or the main process ends."""
+    handover = read_handover()
     settings = Settings(**handover["settings"])
     app: ASGIApp
     with _ending_in_time() as count_down, contextlib.ExitStack() as stack:
         if settings.ledgers is None:
-            people = believed(settings)
-            people.choosing = people.choosing._replace(demo_only=demo_only)
-            served_ledger = ServedLedger(settings, handover["service"], people)
+            identity = _trusted_identity(settings, demo_only)
+            served_ledger = ServedLedger(settings, handover["service"], identity)
             stack.callback(served_ledger.close)
             served_ledger.prepare_to_serve(has_log=handover["log"])
-            incidents = stack.enter_context(Reported(served_ledger.unwell))
+            incidents = stack.enter_context(WorkerIncidents(served_ledger.failing_parts))
             app = served_ledger.application(incidents)
         else:
             register = Register(settings, handover["server"])
-            incidents = Reported(frozenset)
+            incidents = WorkerIncidents(frozenset)  # called for the failing parts: always none
             limits = limits_of(handover["processes"], first=False)
             app = stack.enter_context(Switchboard(register, incidents=incidents, limits=limits))
         listener = socket.socket(fileno=handover["socket"])
         with reporting_to(incidents):
-            run(app, listener, alive=incidents.alive, stopping=count_down)
+            run(app, listener, alive=incidents.send_heartbeat, stopping=count_down)
 
 
 def _extra_worker_count(settings: Settings, worker: Sequence[str]) -> int:
+    """Return how many processes to start besides this one; 0 without a `worker` command line."""
     return (settings.workers or cores()) - 1 if worker else 0
 
 
@@ -450,11 +483,11 @@ def _dump_settings(settings: Settings) -> dict[str, Any]:
 
 
 def cores() -> int:
-    """Return how many processor cores this process may use, at most `WORKERS_MOST`."""
-    return min(len(os.sched_getaffinity(0)), WORKERS_MOST)
+    """Return how many processor cores this process may use, at most `MAX_DEFAULT_WORKERS`."""
+    return min(len(os.sched_getaffinity(0)), MAX_DEFAULT_WORKERS)
 
 
-def _lagging(people: Identity) -> dict[str, str]:
+def _stale_key_incident(people: Identity) -> dict[str, str]:
     """Return an incident if an identity provider's keys cannot be refreshed; old ones work."""
     cause = next((cause for issuer in people.issuers if (cause := issuer.lagging())), None)
     return {NEW_KEYS: f"{OLD_KEYS}: {cause}"} if cause else {}
@@ -478,7 +511,8 @@ def _notify(settings: Settings, state: str) -> None:
     if settings.notify_socket is None:
         return
     address = settings.notify_socket
-    address = f"\0{address[1:]}" if address.startswith("@") else address
+    if address.startswith("@"):  # systemd's notation for Linux's abstract socket namespace
+        address = f"\0{address[1:]}"
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as out, contextlib.suppress(OSError):
         out.sendto(state.encode(), socket.MSG_DONTWAIT, address)
 

@@ -28,18 +28,18 @@ from prometheus_client.exposition import choose_encoder
 from prometheus_client.multiprocess import MultiProcessCollector
 from prometheus_client.registry import Collector
 
-from ledger.kernel.patience import within
+from ledger.kernel.time_limit import call_with_timeout
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.operations.backup.last_backup import last_backup
 from ledger.operations.health import ServicePart
 from ledger.operations.probes import CONNECT_SECONDS
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.strict_parsing import MerkleError
 
 disable_created_metrics()  # type: ignore[no-untyped-call] # series that say only when one began
 METHODS = frozenset({"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"})
 NO_ROUTE = "none"
 """The route of a request that matched none, or was refused before it was looked for."""
-SECONDS = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0)
+LATENCY_BUCKETS = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0)
 
 
 _SHARED = "PROMETHEUS_MULTIPROC_DIR"
@@ -60,7 +60,7 @@ def shared_counters(data: Path) -> Iterator[None]:
 
 
 def _service_pid() -> int:
-    """Return the process that all scrapes describe: the first one, whichever answers."""
+    """Return the id of the process to report on: the main one if counters are shared."""
     directory = os.environ.get(_SHARED)
     return int(Path(directory).name.split("-")[1]) if directory else os.getpid()
 
@@ -83,8 +83,8 @@ class Metrics:
         ledger's own metrics: those of the process would tell of other ledgers.
         """
         self.registry = CollectorRegistry(auto_describe=False)
-        self._other: CollectorRegistry | None = None
-        collector = collector or _OfLedger(ledger, unwell)
+        self._multiprocess_registry: CollectorRegistry | None = None
+        collector = collector or _LedgerCollector(ledger, unwell)
         if not counts:
             self.registry.register(collector)
             return
@@ -98,14 +98,16 @@ class Metrics:
             "thidua_http_request_seconds",
             "Time from a request's head to the end of its answer.",
             ("route",),
-            buckets=SECONDS,
+            buckets=LATENCY_BUCKETS,
             registry=self.registry,
         )
         self._series: dict[tuple[str, str, int], tuple[Counter, Histogram]] = {}
-        self._other = CollectorRegistry(auto_describe=False) if _SHARED in os.environ else None
-        if self._other:
-            MultiProcessCollector(self._other)  # type: ignore[no-untyped-call]
-        for registry in (self.registry, self._other):
+        self._multiprocess_registry = (
+            CollectorRegistry(auto_describe=False) if _SHARED in os.environ else None
+        )
+        if self._multiprocess_registry:
+            MultiProcessCollector(self._multiprocess_registry)  # type: ignore[no-untyped-call]
+        for registry in (self.registry, self._multiprocess_registry):
             if registry:
                 registry.register(collector)
                 ProcessCollector(pid=_service_pid, registry=registry)
@@ -129,13 +131,13 @@ class Metrics:
         counter.inc()
         histogram.observe(seconds)
 
-    def written(self, accept: str) -> tuple[bytes, str]:
+    def render(self, accept: str) -> tuple[bytes, str]:
         """Return all metrics and their media type, in the format that the reader asks for."""
         encode, media_type = choose_encoder(accept)
-        return encode(self._other or self.registry), media_type
+        return encode(self._multiprocess_registry or self.registry), media_type
 
 
-class _OfLedger(Collector):
+class _LedgerCollector(Collector):
     """Metrics that are read from the ledger at each request; they are valid for all processes."""
 
     def __init__(
@@ -154,7 +156,7 @@ class _OfLedger(Collector):
         if ServicePart.DATABASE.value in unwell:
             return
         with suppress(TimeoutError):
-            yield from within(CONNECT_SECONDS, self, lambda: [*self._of_events(ledger)])
+            yield from call_with_timeout(CONNECT_SECONDS, self, lambda: [*self._of_events(ledger)])
 
     def _of_events(self, ledger: Ledger) -> Iterator[Metric]:
         with suppress(*DATABASE_AWAY, MerkleError):
@@ -180,7 +182,7 @@ class _OfLedger(Collector):
 
 
 def parts_up(unwell: Collection[str]) -> Metric:
-    """Return for each part whether it is well, from the names of those that are not."""
+    """Return the gauge `thidua_part_up`: 0 for each part named in `unwell`, 1 for the others."""
     parts = GaugeMetricFamily("thidua_part_up", "Whether a part is well.", labels=["part"])
     for part in ServicePart:
         parts.add_metric([part.code], part.value not in unwell)

@@ -13,20 +13,20 @@ from fastapi import APIRouter, Header
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, ledger_of
+from api.dependencies import CurrentLedger, ledger_of
 from api.metrics import Metrics
 from api.problems import NotServed
-from api.sign_in.choosing import is_proxied
 from api.sign_in.cookies import own_cookies
 from api.sign_in.identity import Caller, Identity, NotLinked
-from api.sign_in.keys import KeysAway
+from api.sign_in.keys import KeysUnavailable
+from api.sign_in.person_choosing import is_proxied
 from api.sign_in.sessions import session_id
 from api.sign_in.tokens import Unauthenticated
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.ledger import DATABASE_AWAY
-from ledger.questions.organising.accounts import administers
+from ledger.questions.organising.accounts import is_administrator
 
-OPEN = ("/metrics",)
+MONITORING_PATHS = ("/metrics",)
 """Paths that the guard lets through, because this module asks for credentials of its own."""
 
 _AT_ONCE = 8
@@ -34,7 +34,7 @@ _AT_ONCE = 8
 router = APIRouter(tags=["health"])
 
 
-def set_apart[**P, T](route: Callable[P, T]) -> Callable[P, Awaitable[T]]:
+def with_own_threads[**P, T](route: Callable[P, T]) -> Callable[P, Awaitable[T]]:
     """Give a route threads of its own, so that it answers while all others wait for a disk."""
     limiter = CapacityLimiter(_AT_ONCE)
 
@@ -46,17 +46,19 @@ def set_apart[**P, T](route: Callable[P, T]) -> Callable[P, Awaitable[T]]:
 
 
 @router.get("/metrics", include_in_schema=False)
-@set_apart
-def metrics(request: Request, ledger: Asked, accept: Annotated[str, Header()] = "") -> Response:
+@with_own_threads
+def metrics(
+    request: Request, ledger: CurrentLedger, accept: Annotated[str, Header()] = ""
+) -> Response:
     """Return how much is asked and recorded, and how far the transparency log has come."""
     if not knows_secret(request):
         caller = caller_on_open_path(request)
         if caller is None:
             raise NotServed(401, _WHO, headers={"WWW-Authenticate": 'Bearer realm="thidua"'})
-        if not administers(ledger, caller.person):
+        if not is_administrator(ledger, caller.person):
             raise NotServed(403, _WHO)
     counters: Metrics = request.app.state.metrics
-    content, media_type = counters.written(accept)
+    content, media_type = counters.render(accept)
     return Response(content, headers={"Content-Type": media_type})
 
 
@@ -83,15 +85,15 @@ def is_operator(request: Request) -> bool:
 def may_see_parts(request: Request) -> bool:
     """Return whether a request may learn which part of the service is failing.
 
-    A stranger learns only that the service is not ready. A local caller that does not come
-    through the proxy may know, since it could read the service's log anyway. So may an
-    administrator, who can only be recognised while the database is up.
+    A stranger learns only that the service is not ready. A caller with the monitoring secret may
+    know, as may a local one that bypasses the proxy, since it could read the service's log anyway.
+    So may an administrator, who can only be recognised while the database is up.
     """
     if is_operator(request):
         return True
     try:
         caller = caller_on_open_path(request)
-        return caller is not None and administers(ledger_of(request), caller.person)
+        return caller is not None and is_administrator(ledger_of(request), caller.person)
     except (Damaged, *DATABASE_AWAY):
         return False
 
@@ -104,7 +106,7 @@ def _loopback(host: str) -> bool:
 
 
 def caller_on_open_path(request: Request) -> Caller | None:
-    """Return the caller, whom the guard does not identify on an open path."""
+    """Identify the caller on a path where the guard does not; None if that fails."""
     identity: Identity = request.app.state.identity
     try:
         caller = identity.caller(
@@ -113,5 +115,5 @@ def caller_on_open_path(request: Request) -> Caller | None:
             partial(identity.token_holder, request, ledger_of(request)),
         )
         return None if identity.has_choice_ended(caller, request, ledger_of(request)) else caller
-    except (Unauthenticated, NotLinked, KeysAway, *DATABASE_AWAY):
+    except (Unauthenticated, NotLinked, KeysUnavailable, *DATABASE_AWAY):
         return None

@@ -13,19 +13,19 @@ from api.app import create_app
 from api.incidents import Incidents
 from api.metrics import Metrics
 from api.sign_in.identity import Identity, identity
-from api.sign_in.keys import KeysAway
+from api.sign_in.keys import KeysUnavailable
 from api.tracebacks import safe_traceback
 from ledger.accounts import person_choice
-from ledger.acts.administering.log import begin_by_itself
+from ledger.acts.administering.log import begin_log_at_startup
 from ledger.audit.evidence.findings import TAMPERED
 from ledger.audit.verification import Request
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.checking.verdict import with_advice
 from ledger.journal.migrations import EditedMigration
-from ledger.journal.server.postgres import MendFirst, ServerUnavailable
+from ledger.journal.server.postgres import ServerUnavailable, SetupProblem
 from ledger.kernel.bilingual import both, english_of, join_messages
 from ledger.kernel.chosen_language import mark_untranslated, message_of
-from ledger.kernel.system_errors import given_back, in_words
+from ledger.kernel.system_errors import chown_advice, describe_os_error
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.log.guard import LastEntryDiffers
 from ledger.log.running import RunningLog
@@ -36,37 +36,38 @@ from ledger.operations.bootstrap import (
     Addresses,
     CannotRun,
     KeyUnusable,
-    TooPowerful,
+    ServiceOverprivileged,
     keyring,
     log_view,
     open_ledger,
     open_log,
     promises,
-    refuse_lost,
+    refuse_lost_keys,
     refuse_owner,
     warn,
 )
 from ledger.operations.bootstrap.verdicts import Verification, verify_and_note
 from ledger.operations.health import ServiceHealth, ServicePart
-from ledger.operations.hosting.publishing import published_for
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.operations.hosting.publishing import publications_directory
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from ledger.settings import Settings
 
-MEND_FIRST = 1
+EXIT_FIX_FIRST = 1
 """Exit status if the service cannot start until somebody has fixed the cause."""
-TRY_AGAIN = 75
+EXIT_TRY_AGAIN = 75
 """Exit status of a service that may start by itself later, as EX_TEMPFAIL of sysexits.h."""
-FAULT = 70
+EXIT_FAULT = 70
 """Exit status after a fault of the program, as EX_SOFTWARE of sysexits.h."""
 
-UNSENT = "gửi thư"
+MAIL_INCIDENT = "gửi thư"
 """The name of the incident for emails that could not be sent."""
 
 Fill = Callable[[Addresses, Ledger], None]
+"""A startup hook that may load data, such as the demo. `Addresses` are the database's URLs."""
 
 
 class CannotServe(CannotRun):
-    """The service cannot start under these settings; the text says why, in Vietnamese."""
+    """The service cannot start until its setup or ledger is fixed; the message says why."""
 
 
 class ServedLedger:
@@ -81,8 +82,8 @@ class ServedLedger:
         pool: int = POOL_SIZE,
         since: float | None = None,
     ) -> None:
-        """Take the service's address of a migrated database. `since` as for `ServiceHealth`."""
-        self.settings, self.people, self.mail = settings, people, mail_of(settings)
+        """Open the migrated database at the URL `service`. `since` is for `ServiceHealth`."""
+        self.settings, self.identity, self.mail = settings, people, mail_of(settings)
         self._keys = keyring(settings)
         promise_journal = promises(settings)
         self.ledger = open_ledger(
@@ -106,9 +107,9 @@ class ServedLedger:
         the verification verdict, and reads of the affected data are refused.
         """
         settings, ledger, keys = self.settings, self.ledger, self._keys
-        refuse_lost(addresses.owner, keys, settings)
+        refuse_lost_keys(addresses.owner, keys, settings)
         ledger.journal.hold_key()  # should its file be lost, it can still announce the next one
-        refuse_owner(addresses.service)
+        refuse_owner(addresses.service)  # the service's login must be unable to alter events
         if (log := open_log(settings, addresses.service, keys)) is None:
             warn(_NO_LOG)
         else:
@@ -117,7 +118,7 @@ class ServedLedger:
             except LastEntryDiffers:
                 if not self._verify_last_events(addresses).tampering:
                     raise
-        if settings.database_url is None and (receipt := begin_by_itself(ledger)):
+        if settings.database_url is None and (receipt := begin_log_at_startup(ledger)):
             warn(receipt.events[0].facts.words())
         with suppress(Damaged):  # it is in the verdict now, and all else is served
             fill(addresses, ledger)
@@ -125,14 +126,16 @@ class ServedLedger:
         says = join_messages(
             "\n", (mark_untranslated(finding.line) for finding in findings[:_FINDINGS_SHOWN])
         )
-        if ledger.journal.wants_entries() or any(f.stops and f.code != TAMPERED for f in findings):
+        if ledger.journal.has_unsigned_events() or any(
+            finding.blocks_startup and finding.code != TAMPERED for finding in findings
+        ):
             raise CannotServe(says)
         if says:
             warn(says)
         if (settings.issuer or settings.public_url) and not settings.demo:
-            person_choice.end(ledger)
+            person_choice.end(ledger)  # ends trial mode for good
         with suppress(Damaged):
-            if warning := self.people.warning(ledger):
+            if warning := self.identity.warning(ledger):
                 warn(warning)
         self.prepare_to_serve(has_log=log is not None)
         if log is not None:
@@ -140,9 +143,9 @@ class ServedLedger:
         return log
 
     def _verify_last_events(self, addresses: Addresses) -> Verification:
-        apps = self._keys.known_apps()
+        apps = self._keys.known_app_keys()
         quick = Request(
-            conninfo=addresses.owner, apps=apps, quick=True, every_form=True, processes=0
+            conninfo=addresses.owner, apps=apps, quick=True, always_check_form=True, processes=0
         )
         return verify_and_note(self.settings, quick)
 
@@ -152,26 +155,26 @@ class ServedLedger:
         if not has_log:  # it runs on another machine, which tells what is in its way
             self.health.checks.pop(ServicePart.LOG, None)
 
-    def unwell(self) -> frozenset[str]:
+    def failing_parts(self) -> frozenset[str]:
         """Return the names of the parts that are not well."""
-        return frozenset(part.value for part in self.health.known())
+        return frozenset(part.value for part in self.health.recent_faults())
 
     def application(self, incidents: Incidents, counted_in: Metrics | None = None) -> FastAPI:
         """Return the ledger's application. `counted_in` as for `create_app`."""
         return create_app(
             self.ledger,
-            self.people,
+            self.identity,
             health=self.health,
             incidents=incidents,
             monitor_secret=self.settings.monitor_secret,
             sends_mail=self.mail is not None,
-            published_dir=published_for(self.settings),
+            published_dir=publications_directory(self.settings),
             shares_at_first=self.settings.shares_at_first,
             counted_in=counted_in,
         )
 
     def close(self) -> None:
-        """Close the connections and the journal of promises."""
+        """Close the connections, and the on-disk record of accepted events ("promises")."""
         self.ledger.close()
 
 
@@ -195,7 +198,7 @@ def believed(settings: Settings) -> Identity:
 def mail_of(settings: Settings) -> Mail | None:
     """Return the email settings, or None if email is off. Raises CannotServe if they are wrong."""
     try:
-        return Mail.by(settings)
+        return Mail.from_settings(settings)
     except MailUnusable as unusable:
         raise CannotServe(str(unusable)) from unusable
 
@@ -208,18 +211,18 @@ def why_unsent(error: Exception) -> str:
 def why_not_opened(error: Exception, settings: Settings) -> tuple[int, str]:
     """Return the exit status for a startup error, and its message with secrets masked."""
     if isinstance(error, _TO_MEND):
-        return MEND_FIRST, _mask_secrets(message_of(error), settings)
+        return EXIT_FIX_FIRST, _mask_secrets(message_of(error), settings)
     if isinstance(error, Damaged):
-        return MEND_FIRST, with_advice(message_of(error))
+        return EXIT_FIX_FIRST, with_advice(message_of(error))
     if isinstance(error, PermissionError):
-        says = f"chưa chạy được: {in_words(error)}{given_back(error, settings.data)}"
-        return MEND_FIRST, both(says, f"Cannot start: {error}")
+        says = f"chưa chạy được: {describe_os_error(error)}{chown_advice(error, settings.data)}"
+        return EXIT_FIX_FIRST, both(says, f"Cannot start: {error}")
     if isinstance(error, (ServerUnavailable, *DATABASE_AWAY, OSError)):
-        says = in_words(error) if isinstance(error, OSError) else str(error)
+        says = describe_os_error(error) if isinstance(error, OSError) else str(error)
         is_ours = isinstance(error, ServerUnavailable)  # the others' own messages are English
         english = english_of(message_of(error)) if is_ours else f"Cannot start: {error}"
-        return TRY_AGAIN, _mask_secrets(both(f"chưa chạy được: {says}", english), settings)
-    return FAULT, f"lỗi của chương trình: {safe_traceback(error)}"
+        return EXIT_TRY_AGAIN, _mask_secrets(both(f"chưa chạy được: {says}", english), settings)
+    return EXIT_FAULT, f"lỗi của chương trình: {safe_traceback(error)}"
 
 
 def _mask_secrets(says: str, settings: Settings) -> str:
@@ -228,11 +231,18 @@ def _mask_secrets(says: str, settings: Settings) -> str:
     return both(settings.without_secrets(says), english and settings.without_secrets(english))
 
 
-_TO_MEND = (MendFirst, CannotRun, KeyUnusable, TooPowerful, EditedMigration, MerkleError)
+_TO_MEND = (
+    SetupProblem,
+    CannotRun,
+    KeyUnusable,
+    ServiceOverprivileged,
+    EditedMigration,
+    MerkleError,
+)
 
 
 def _issuers(people: Identity, settings: Settings) -> Callable[[], str | None]:
-    """Return the check that the keys of every issuer are available."""
+    """Return a health check that says why an issuer's keys are unavailable, or gives None."""
     address = urlsplit(settings.jwks or settings.issuer or "")
     place = f"{address.hostname}{address.path}" if address.hostname else settings.jwks
 
@@ -240,7 +250,7 @@ def _issuers(people: Identity, settings: Settings) -> Callable[[], str | None]:
         try:
             for issuer in people.issuers:
                 issuer.ready()
-        except KeysAway as away:
+        except KeysUnavailable as away:
             return f"{away} ({place}): {away.__cause__}"
         return None
 

@@ -19,10 +19,10 @@ from starlette.types import Scope
 
 from api.problems import NotServed, field_problem, pointer
 from ledger.kernel.bilingual import both
-from ledger.kernel.fields import plain
-from ledger.kernel.refusals import Fault, together
+from ledger.kernel.fields import bare_type
+from ledger.kernel.refusals import Fault, combine_messages
 
-_TIME_PARAMETERS = ("as_of", "valid_on")
+TIME_PARAMETERS = ("as_of", "valid_on")
 _NAME_SHOWN = 40
 _SIMILARITY = 0.7
 
@@ -41,18 +41,19 @@ def check_parameters(route: BaseRoute, scope: Scope) -> None:
             if not is_list and len({*query.getlist(name)}) > 1
         ]
         if unknown or twice:
-            raise not_taken("địa chỉ này", unknown, twice, parameters)
+            raise parameters_refusal("địa chỉ này", unknown, twice, parameters)
     elif misspelt := [name for name in query if _is_misspelt_time(name[:_NAME_SHOWN])]:
         parameters = _query_parameters(route)
         unknown = [name for name in misspelt if name not in parameters]
-        if unknown and (times := [name for name in _TIME_PARAMETERS if name in parameters]):
-            raise not_taken("trang này", unknown, (), times)
+        if unknown and (times := [name for name in TIME_PARAMETERS if name in parameters]):
+            raise parameters_refusal("trang này", unknown, (), times)
 
 
 def _query_parameters(route: APIRoute) -> Mapping[str, bool]:
     """Return the names of a route's query parameters, and whether each takes several values."""
     return {
-        field.alias: get_origin(plain(field.field_info.annotation)) in {list, tuple, set, frozenset}
+        field.alias: get_origin(bare_type(field.field_info.annotation))
+        in {list, tuple, set, frozenset}
         for field in get_flat_params(route.dependant)
         if isinstance(field.field_info, Query)
     }
@@ -60,7 +61,7 @@ def _query_parameters(route: APIRoute) -> Mapping[str, bool]:
 
 @lru_cache
 def _is_misspelt_time(name: str) -> bool:
-    return _nearest(name, _TIME_PARAMETERS) not in {None, name}
+    return _nearest(name, TIME_PARAMETERS) not in {None, name}
 
 
 def _nearest(name: str, names: Collection[str]) -> str | None:
@@ -69,7 +70,7 @@ def _nearest(name: str, names: Collection[str]) -> str | None:
     )
 
 
-def not_taken(
+def parameters_refusal(
     subject: str, unknown: Sequence[str], twice: Sequence[str], valid_names: Collection[str]
 ) -> NotServed:
     """Return the refusal of parameters that `subject` does not take, or takes only once (422)."""
@@ -84,7 +85,7 @@ def not_taken(
         for name in twice
     ]
     names = ", ".join(valid_names) or "không có"
-    says = f"{together([error.says for error in errors])}; các tham số được nhận: {names}"
+    says = f"{combine_messages([error.says for error in errors])}; các tham số được nhận: {names}"
     return NotServed(422, says, errors=errors)
 
 

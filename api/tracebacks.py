@@ -15,14 +15,14 @@ _ABOUT_THE_PROGRAM = (
 _OF_POSTGRESQL = ("constraint_name", "table_name", "column_name")
 
 
-def place(error: BaseException) -> str:
+def error_location(error: BaseException) -> str:
     """Return the file and line where an error was raised."""
     frames = traceback.extract_tb(error.__traceback__)
     return f"{Path(frames[-1].filename).name}:{frames[-1].lineno}" if frames else "?"
 
 
 def safe_traceback(error: BaseException) -> str:
-    """Return an error in one line, then its traceback and those of what it came from."""
+    """Return a summary line without personal data, then the tracebacks of the error chain."""
     return "\n".join([_safe_summary(error), *_traces(error)])
 
 

@@ -1,8 +1,9 @@
 """Workers (tiến trình phụ): further processes that answer requests on the service's own socket.
 
 One Python process uses one processor core. The service itself is the first worker and stays alone
-responsible for the database's start, the transparency log and the administrator's lines: the others
-report to it what failed. One that ends or hangs is replaced; if the service ends, so do they.
+responsible for starting the database, for the transparency log and for logging failures
+("incidents"), which the others report to it as JSON lines on their standard output. A worker that
+ends or hangs is replaced; if the service ends, so do the workers.
 
 Each worker has only a few threads, because more would just compete for the GIL. Binding a worker to
 a core was measured and gained nothing.
@@ -23,7 +24,7 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any, Self
 
-from api.incidents import Cause, Incidents, cause_said
+from api.incidents import Cause, Incidents, describe_cause
 
 STOP_SECONDS = 15
 """How long a worker may take to finish its requests before it is killed."""
@@ -31,7 +32,7 @@ HUNG_SECONDS = 30
 """A worker that gives no sign of life for so long is killed and replaced."""
 _STARTING_SECONDS = 120
 """How long a new worker may take to give its first sign of life."""
-_AGAIN_SECONDS = (1.0, 2.0, 5.0, 15.0, 60.0)
+_RESTART_DELAYS = (1.0, 2.0, 5.0, 15.0, 60.0)
 """Delays before a worker is restarted; they grow while it keeps exiting soon after its start."""
 _LASTED_SECONDS = 60.0
 """A worker that ran for longer than this resets the restart delay."""
@@ -50,17 +51,18 @@ class Workers:
         listener: socket.socket,
         incidents: Incidents,
     ) -> None:
-        """Take how many to start with which command.
+        """Prepare to run `many` processes with `command`, all accepting on the socket `listener`.
 
-        `handover` is what they need to know; they also get the socket.
+        `handover` is what they need to know; each gets it as a JSON line on its standard input.
         """
         self._command, self._socket, self._incidents = command, listener, incidents
-        self._handed = json.dumps({**handover, "socket": listener.fileno()}).encode() + b"\n"
+        self._handover_line = json.dumps({**handover, "socket": listener.fileno()}).encode() + b"\n"
         self._leaving = threading.Event()
         self._killed_at = float("inf")
         """When workers that were told to stop are killed, by the monotonic clock."""
         self._threads = [
-            threading.Thread(target=self._keep, name=f"worker-{index + 1}") for index in range(many)
+            threading.Thread(target=self._keep_running, name=f"worker-{index + 1}")
+            for index in range(many)
         ]
         self._running: set[subprocess.Popen[bytes]] = set()
 
@@ -85,7 +87,7 @@ class Workers:
         for thread in self._threads:
             thread.join()
 
-    def _keep(self) -> None:
+    def _keep_running(self) -> None:
         """Keep one worker running."""
         failures = 0
         while not self._leaving.is_set():
@@ -94,7 +96,7 @@ class Workers:
             if self._leaving.is_set():
                 return
             failures = 0 if time.monotonic() - began > _LASTED_SECONDS else failures + 1
-            wait = _AGAIN_SECONDS[min(failures, len(_AGAIN_SECONDS) - 1)]
+            wait = _RESTART_DELAYS[min(failures, len(_RESTART_DELAYS) - 1)]
             says = f"kết thúc với mã {status}; khởi động lại sau {wait:g} giây"
             self._incidents.report("một tiến trình phụ của dịch vụ", partial(str, says))
             self._leaving.wait(wait)
@@ -111,16 +113,16 @@ class Workers:
             if self._leaving.is_set():
                 worker.terminate()
             try:
-                return self._served_by(worker)
+                return self._supervise(worker)
             finally:
                 self._running.discard(worker)
 
-    def _served_by(self, worker: subprocess.Popen[bytes]) -> int:
+    def _supervise(self, worker: subprocess.Popen[bytes]) -> int:
         """Send a worker its settings, relay its incidents until it ends, and return its status."""
         if worker.stdin is None or worker.stdout is None:
             raise RuntimeError("a worker was started without pipes")
         with contextlib.suppress(BrokenPipeError):
-            worker.stdin.write(self._handed)
+            worker.stdin.write(self._handover_line)
             worker.stdin.flush()
         try:
             for line in filter(None, self._lines(worker.stdout.fileno())):
@@ -138,7 +140,9 @@ class Workers:
         Silence is counted in seconds of waiting, not by the clock: a machine that was suspended
         has no hung workers.
         """
-        poll, rest, patience = select.poll(), b"", _STARTING_SECONDS
+        rest = b""
+        patience = _STARTING_SECONDS
+        poll = select.poll()
         poll.register(pipe, select.POLLIN)
         while patience > 0 and time.monotonic() < self._killed_at:
             if not poll.poll(1000):
@@ -152,7 +156,7 @@ class Workers:
         raise TimeoutError
 
 
-class Reported(Incidents):
+class WorkerIncidents(Incidents):
     """The incidents of a worker, which are reported to the service."""
 
     def __init__(self, unwell: Callable[[], frozenset[str]]) -> None:
@@ -163,20 +167,20 @@ class Reported(Incidents):
             queue.SimpleQueue()
         )
         self._writing = threading.Lock()
-        self._found: dict[str, tuple[float, str]] = {}
+        self._cached_causes: dict[str, tuple[float, str]] = {}
         self._sender = threading.Thread(target=self._send, name="incidents", daemon=True)
 
     def report(
         self, name: str, cause: Cause, request: str | None = None, *, seen: bool = False
     ) -> None:
-        """Report a failure; returns at once."""
+        """Report a failure; returns at once. `seen`: the health check will detect its end."""
         self._waiting.put((name, cause, request, seen))
 
-    def alive(self) -> None:
+    def send_heartbeat(self) -> None:
         """Give the service a sign of life."""
         self._write("")
 
-    def unwell(self) -> frozenset[str]:
+    def failing_parts(self) -> frozenset[str]:
         """Return the names of the parts that are not well."""
         return self._unwell()
 
@@ -193,10 +197,10 @@ class Reported(Incidents):
     def _send(self) -> None:
         while (waiting := self._waiting.get()) is not None:
             name, cause, request, is_checkable = waiting
-            found_at, words = self._found.get(name, (0.0, ""))
+            found_at, words = self._cached_causes.get(name, (0.0, ""))
             if time.monotonic() - found_at > _CAUSE_SECONDS:
-                words = cause_said(cause)
-                self._found[name] = time.monotonic(), words
+                words = describe_cause(cause)
+                self._cached_causes[name] = time.monotonic(), words
             self._write(json.dumps([name, words, request, is_checkable]))
 
     def _write(self, line: str) -> None:
@@ -205,7 +209,7 @@ class Reported(Incidents):
             sys.stdout.flush()
 
 
-def handed_over() -> dict[str, Any]:
+def read_handover() -> dict[str, Any]:
     """Return what the service handed to this worker; when the service ends, so does the worker."""
     with open(sys.stdin.fileno(), "rb", buffering=0, closefd=False) as stdin:
         handover: dict[str, Any] = json.loads(stdin.readline())

@@ -53,7 +53,8 @@ def main() -> None:
 
 def help_file(language: str | None, *, all_commands: bool) -> str:
     """Return the name of a help page in this package, the short one unless `all_commands`."""
-    return f"help{'-all' * all_commands}{'.en' * (language == 'en')}.txt"
+    stem = "help-all" if all_commands else "help"
+    return f"{stem}.en.txt" if language == "en" else f"{stem}.txt"
 
 
 def _help_page(language: str | None, *, all_commands: bool = False) -> str:

@@ -16,15 +16,15 @@ from typer.main import get_command
 
 from api import bodies, heavy_work
 from api.app import create_app
-from api.contract import GENERATED, description_text
-from api.desk.forms import sent
+from api.contract import OPENAPI_FILE, description_text
+from api.desk.forms import submissions
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
-from ledger.acts.matrix import policy_page
+from ledger.acts.policy_docs import policy_page
 from ledger.cli.codes_page import codes_page
 from ledger.cli.help_page import help_page
 from ledger.cli.program import program
-from ledger.cli.usage import put_in_english
+from ledger.cli.usage import translate_help_to_english
 from ledger.command import help_file
 from ledger.desk.drafts.paper_files import FILE_BYTES
 from ledger.english import english, translated_by
@@ -48,26 +48,27 @@ from ledger.rulebook.regulation import (
 )
 from ledger.rulebook.scale import MOST_LEVELS
 from ledger.settings import Settings
+from ledger.tables.annotated_copy import MOST_COPIED_BYTES
 from ledger.tables.files import limits, word_tables, workbooks
-from ledger.tables.noted import KEPT_UP_TO
 
 ROOT = Path(__file__).resolve().parents[1]
-KEPT = "`GIU-2024`"
+KEPT_SOURCE = "`GIU-2024`"
 """The source that a drafted regulation gives for what it keeps from its predecessor."""
 
 
 def rulebook_page(id: str = DEFAULT) -> str:  # noqa: A002 — the word that fits
     """Return a regulation's page, without the clauses that it keeps from its predecessor."""
     rules = regulation(id)
+    # Only a drafted regulation has a `construction`: its predecessor and its sources.
     earlier = regulation(rules.construction.follows) if rules.construction else None
     earlier_sections = (
         [[*_clause(clause, earlier)] for clause in earlier.clauses] if earlier else []
     )
-    lines = [*_front(rules)]
+    lines = [*_front_matter(rules)]
     for clause in rules.clauses:
         section = [*_clause(clause, rules)]
-        sources = "; ".join(_where_from(clause, rules))
-        if section not in earlier_sections or sources != KEPT:
+        sources = "; ".join(_clause_sources(clause, rules))
+        if section not in earlier_sections or sources != KEPT_SOURCE:
             lines += [*section, f"- Nguồn: {sources}"] if clause.source else section
     return "\n".join(lines).rstrip() + "\n"
 
@@ -133,25 +134,28 @@ def limits_page() -> str:
         "A workbook": f"{limits.MOST_SHEETS} sheets, {megabytes(limits.MOST_TEXT)} of text, "
         f"{megabytes(limits.MOST_UNPACKED)} unpacked; {workbooks.SECONDS} seconds and "
         f"{megabytes(workbooks.MEMORY)} of memory to read it",
-        "A workbook that is copied with notes": f"{megabytes(KEPT_UP_TO)}; "
+        "A workbook that is copied with notes": f"{megabytes(MOST_COPIED_BYTES)}; "
         "a larger one gets its notes apart",
         "A Word file": f"{megabytes(word_tables.MOST_MARKUP)} and {word_tables.MOST_TAGS:,} tags "
         f"and attributes in each part; {word_tables.SECONDS} seconds to read it",
         "Faults in a table": f"checking stops at {limits.MOST_FAULTS:,}; "
         f"{limits.FAULTS_LISTED} are listed",
         "An uploaded or stored document": megabytes(FILE_BYTES),
-        "A form": f"{megabytes(sent.SENT_BYTES)} with its files, {sent.ROWS:,} rows, "
-        f"{sent.FIELDS:,} fields",
-        "A JSON body": f"{megabytes(bodies.BODY_BYTES)}, {json_input.VALUES:,} values",
-        "A list in JSON, such as the decisions of a what-if": f"{json_input.LIST_ENTRIES:,} "
+        "A form": f"{megabytes(submissions.SUBMISSION_BYTES)} with its files, "
+        f"{submissions.ROWS:,} rows, "
+        f"{submissions.FIELDS:,} fields",
+        "A JSON body": f"{megabytes(bodies.BODY_BYTES)}, {json_input.MAX_VALUES:,} values",
+        "A list in JSON, such as the decisions of a what-if": f"{json_input.MAX_LIST_ENTRIES:,} "
         "entries, unless its schema says otherwise",
         "A search": f"{search.MOST_LETTERS:,} characters; its first {search.MOST_WORDS} words "
-        f"count, and {search.SHOWN} hits of each kind are shown",
-        "A list of events as a file, or from `thidua changes`": f"{event_list.ALL_AT_ONCE:,}",
+        f"count, and {search.MAX_HITS_SHOWN} hits of each kind are shown",
+        "A list of events as a file, or from `thidua changes`": (
+            f"{event_list.MAX_EXPORTED_EVENTS:,}"
+        ),
         "Regular expressions on users' text": f"{patterns.CALL_SECONDS:.0f} seconds each, "
         f"{patterns.BUDGET_SECONDS:.0f} for a request or file",
         "Requests for documents, workbooks and bundles": f"{files.at_once} at a time in a process; "
-        f"{files.waiting} more wait up to {heavy_work.WAIT_SECONDS} seconds, then 503",
+        f"{files.max_waiting} more wait up to {heavy_work.WAIT_SECONDS} seconds, then 503",
     }
     lines = [
         "# Limits",
@@ -193,12 +197,12 @@ PAGES: Mapping[str, Callable[[], str]] = {
         for language, say in (("vi", str), ("en", translate_description))
         for whole in (False, True)
     },
-    f"api/{GENERATED}": api_description,
+    f"api/{OPENAPI_FILE}": api_description,
 }
 """Every generated page: its path in the clone, and what returns its text."""
 
 
-def _front(rules: Regulation) -> Iterator[str]:
+def _front_matter(rules: Regulation) -> Iterator[str]:
     yield "# Bộ quy tắc"
     yield ""
     data = f"ledger/rulebook/{SHIPPED[rules.id]}*.toml"
@@ -207,11 +211,14 @@ def _front(rules: Regulation) -> Iterator[str]:
     yield f"`{rules.id}`: {rules.title}."
     yield ""
     if rules.paper:
-        yield from _of_paper(rules.paper)
+        yield from _paper_lines(rules.paper)
     if construction := rules.construction:
         yield f"- **Đây là {construction.says}**; tiếp nối `{construction.follows}`"
         yield f"- Trang này chỉ ghi các mục khác với [`{construction.follows}`](rulebook.md)."
-        yield f"  Các mục còn lại giữ nguyên, theo nguồn {KEPT}, trừ điều khoản không tiếp nối."
+        yield (
+            f"  Các mục còn lại giữ nguyên, theo nguồn {KEPT_SOURCE}, "
+            "trừ điều khoản không tiếp nối."
+        )
     until = f" đến hết ngày {viet_day(rules.valid_to)}" if rules.valid_to else ""
     yield f"- Áp dụng từ ngày {viet_day(rules.valid_from)}{until}"
     if rules.checked_on:
@@ -234,7 +241,7 @@ def _front(rules: Regulation) -> Iterator[str]:
         yield "Sổ cái thực hiện hết mọi mục."
 
 
-def _of_paper(paper: SourcePaper) -> Iterator[str]:
+def _paper_lines(paper: SourcePaper) -> Iterator[str]:
     number = paper.number or "để trống"
     day = viet_day(paper.date) if paper.date else "để trống"
     yield f"- Văn bản của {paper.issuer} (soạn: {paper.author}); số: {number}, ngày: {day}"
@@ -290,8 +297,8 @@ def _clause(clause: ClauseText, rules: Regulation) -> Iterator[str]:
         yield f"- Mã thực hiện: [{Path(carried_out.code).name}](../../{carried_out.code})"
 
 
-def _where_from(clause: ClauseText, rules: Regulation) -> Iterator[str]:
-    """Yield the source of an interpretation's clause, and of each value with another source."""
+def _clause_sources(clause: ClauseText, rules: Regulation) -> Iterator[str]:
+    """Yield a clause's source, then that of each of its parameters that has another one."""
     yield f"`{clause.source}`"
     for _, parameter in rules.parameters():
         if parameter.clause == clause.id and parameter.source != clause.source:
@@ -305,7 +312,7 @@ def _ask_for_other_texts() -> None:
     for kind in TOPICS.values():
         in_english(kind.model_json_schema(mode="serialization"))
     data_package()
-    put_in_english(get_command(program()))
+    translate_help_to_english(get_command(program()))
 
 
 def main(arguments: Sequence[str] | None = None, *, root: Path = ROOT) -> int:

@@ -3,8 +3,8 @@
 import sys
 from argparse import ArgumentParser
 
-from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 
 if __name__ == "__main__":
     ArgumentParser("python -m ledger.evidence", description=__doc__).parse_args()
-    sys.stdout.write(single_file())
+    sys.stdout.write(standalone_verifier_source())

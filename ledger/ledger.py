@@ -19,18 +19,18 @@ from psycopg import Connection
 from psycopg.abc import Params
 
 from ledger.aggregates.criteria import CriteriaSetIssued
-from ledger.journal.application import LedgerApplication, bound
+from ledger.journal.application import LedgerApplication, bind_application
 from ledger.journal.beside import document_files
-from ledger.journal.beside.names import StoredName, names
+from ledger.journal.beside.names import StoredName, read_names
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.journal.clock import Clocks
-from ledger.journal.event_rows import MOMENT
-from ledger.journal.history_marks import OfThisHistory
+from ledger.journal.event_rows import SELECT_HEAD_AND_TIME
+from ledger.journal.history_marks import HistoryBoundCache
 from ledger.journal.inserting import Command
 from ledger.journal.journal import Cut, Journal, fingerprint
-from ledger.journal.kept import Kept
 from ledger.journal.mapper import Mandate, canonical
-from ledger.journal.reads import ANY, all_under, note
+from ledger.journal.query_cache import QueryCache
+from ledger.journal.read_tracing import ANY, all_streams_under, note_reads
 from ledger.journal.reckoning import Reckoning
 from ledger.journal.recorder import DATABASE_AWAY, CommandTaken, LedgerRecorder
 from ledger.journal.regulations import Regulations
@@ -46,8 +46,8 @@ from ledger.log.view import LogView
 if TYPE_CHECKING:
     from ledger.journal.beside.certificates import Certificates
 
-ISSUED_KEPT = 1_024
-"""How many criteria sets are cached, with all their versions."""
+CRITERIA_CACHE_SIZE = 1_024
+"""The size at which the event cache (criteria sets, results of `of_kinds`) is cleared."""
 
 
 class _CachedEvents(NamedTuple):
@@ -67,7 +67,7 @@ class AsOf(NamedTuple):
 class Ledger:
     """One ledger: records events and answers queries.
 
-    `today` is only used for default dates, never by a rule.
+    `today` gives default dates and, through `latest_day`, the limit for future dates.
     """
 
     def __init__(
@@ -85,19 +85,21 @@ class Ledger:
         folder of the certificates against which signed documents are checked.
         """
         self.journal = Journal(recorder)
-        self.regulations = Regulations(self.journal, recorder.history)
-        self.kept = Kept(recorder)
+        self.regulations = Regulations(self.journal, recorder.history_generation)
+        self.cache = QueryCache(recorder)
         self._certificate_folder = certificates
-        self.today, self.checked = today, recorder.checked
-        self.clock, self.sets_back = recorder.clock, False
+        self.today = today
+        self.checked = recorder.checked_reads
+        self.clock = recorder.clock
+        self.can_reset_clock = False
         self.log = log
-        self._recorder, self._named = recorder, named
-        self._expected: frozenset[str] = frozenset()
-        self._read = OfThisHistory[_CachedEvents](recorder.history)
+        self._recorder, self._get_name = recorder, named
+        self._pending_files: frozenset[str] = frozenset()
+        self._event_cache = HistoryBoundCache[_CachedEvents](recorder.history_generation)
 
     @cached_property
     def certificates(self) -> Certificates:
-        """The authorities' certificates. Their libraries would slow the start of every command."""
+        """The authorities' certificates, loaded at first use as their imports are slow."""
         from ledger.journal.beside.certificates import Certificates  # noqa: PLC0415
 
         return Certificates(self._recorder, self._certificate_folder)
@@ -109,13 +111,13 @@ class Ledger:
         return twin
 
     def expect_verified(self) -> None:
-        """Raise Damaged while the ledger has failed a check that nobody has dealt with.
+        """Raise Damaged if events were deleted, or a failed check has not been dealt with.
 
         This is for feeds and generated files, which leave the ledger without a warning on them.
         """
         if self.checked.verdicts.read().failures:
             raise Damaged("sổ không qua kiểm chứng, nên tạm ngừng xuất số liệu và văn bản")
-        self.kept.expect_complete()
+        self.cache.expect_complete()
 
     def latest_day(self) -> date:
         """Return today's date by the later of two clocks, the service's and the database's.
@@ -177,7 +179,9 @@ class Ledger:
         head, recorded_at = self._recorder.moment(None)
         if as_of is None:
             return Cut(head, valid_on), AsOf(head, recorded_at)
-        if as_of > recorded_at and as_of > (now := self._recorder.now([ANY])):
+        # Only an instant after the last event can be in the future. `[ANY]` tells the query cache
+        # that any new event outdates a result that depends on this reading of the clock.
+        if as_of > recorded_at and as_of > (now := self._recorder.now(reads=[ANY])):
             if as_of == end_of_day(now.astimezone(VIETNAM).date()):
                 return Cut(head, valid_on), AsOf(head, recorded_at)  # today, up to now
             raise Refused(
@@ -199,10 +203,10 @@ class Ledger:
 
     def reckoning(self, cut: Cut | None = None) -> Reckoning:
         """Return the events up to a point in time, or up to now, for reckoned functions."""
-        cut = cut or self.cut(None)[0]
-        # The journal of a rehearsal or a correction shows other events than are stored.
-        memory = self.kept.memory_at(cut.position) if type(self.journal) is Journal else None
-        expect_complete = cache(self.kept.expect_complete)
+        if cut is None:
+            cut, _ = self.cut(as_of=None)
+        memory = self.cache.memory_at(cut.position) if self._shows_stored_events() else None
+        expect_complete = cache(self.cache.expect_complete)  # check for deletions only once
         return Reckoning(self.journal, self.regulations, cut, memory, expect_complete)
 
     def histories(
@@ -213,11 +217,12 @@ class Ledger:
         *,
         whole: bool = False,
     ) -> tuple[dict[str, tuple[AnyRecorded, ...]], Cut, AsOf]:
-        """Return each stream's events up to `as_of`, and the resolved point in time.
+        """Return each stream's stored events up to `as_of`, and the resolved point in time.
 
-        Raises Refused as `cut` does. `whole` includes the erasable fields.
+        It reads the database directly, even in a preview or correction. Raises Refused as `cut`
+        does. `whole` includes the erasable fields.
         """
-        position = self.cut(as_of)[0].position if isinstance(as_of, date) else as_of
+        position = self.cut(as_of)[0].position if isinstance(as_of, date) else as_of  # None: now
         head, recorded_at, events = self._recorder.select_at(streams, position, whole=whole)
         if position is not None and not 0 <= position <= head:
             raise _beyond_end(position, head)
@@ -230,7 +235,11 @@ class Ledger:
 
     def remembered[T](self, key: Hashable, ask: Callable[[], T], at: int | None = None) -> T:
         """Run the query `ask` through the cache, which previews and corrections bypass."""
-        return self.kept.cached_result(key, ask, at=at) if type(self.journal) is Journal else ask()
+        return self.cache.cached_result(key, ask, at=at) if self._shows_stored_events() else ask()
+
+    def _shows_stored_events(self) -> bool:
+        """Return False in a preview or correction, whose events must stay out of shared caches."""
+        return type(self.journal) is Journal
 
     def state[S: State](self, kind: type[S], *codes: str | None, until: Cut | None = None) -> S:
         """Return the state of the stream with these codes, now or at a point in time."""
@@ -253,23 +262,30 @@ class Ledger:
         return [kind.folded(stream, history) for stream, history in histories.items()]
 
     def issued(self, stream: str, version: int, before: int) -> CriteriaSetIssued | None:
-        """Return the criteria set that had this version number at a position.
+        """Return the event that issued a version of a criteria set, before the position `before`.
 
-        Events up to a position never change within one history, so this is cached.
+        A version that was voided and issued again has several such events. The latest valid one
+        wins; failing that, the latest voided one. Returns None if there is none.
         """
-        read_cache = self._read.now()
-        entry = read_cache.get(stream)
-        if entry is None or entry.upto < before:
-            head, _, history = self._recorder.select_at([stream], None, whole=False)
-            entry = _CachedEvents(head, history)
-            if len(read_cache) >= ISSUED_KEPT:
-                read_cache.clear()
-            read_cache[stream] = entry
-        earlier = [r for r in entry.history if r.position < before]
-        for recorded in reversed((*earlier, *standing(earlier))):  # a valid one comes first
+        history = self._cached_history(stream, upto=before)
+        earlier_events = [recorded for recorded in history if recorded.position < before]
+        valid_events = standing(earlier_events)
+        for recorded in (*reversed(valid_events), *reversed(earlier_events)):
             if isinstance(facts := recorded.facts, CriteriaSetIssued) and facts.version == version:
                 return facts
         return None
+
+    def _cached_history(self, stream: str, *, upto: int) -> Sequence[AnyRecorded]:
+        """Return a stream's stored events, at least up to a position. Past events never change."""
+        event_cache = self._event_cache.current()
+        entry = event_cache.get(stream)
+        if entry is None or entry.upto < upto:
+            head, _, history = self._recorder.select_at([stream], position=None, whole=False)
+            entry = _CachedEvents(head, history)
+            if len(event_cache) >= CRITERIA_CACHE_SIZE:
+                event_cache.clear()
+            event_cache[stream] = entry
+        return entry.history
 
     def of_kinds(self, cut: Cut, *kinds: type[State]) -> list[AnyRecorded]:
         """Return the events of some aggregate types up to `cut`, stream by stream.
@@ -278,16 +294,16 @@ class Ledger:
         for later cuts, until one of these types gets a new event.
         """
         prefixes = [kind.stream_prefix() for kind in kinds]
-        note(map(all_under, prefixes))
-        read_cache = self._read.now() if type(self.journal) is Journal else {}
+        note_reads(map(all_streams_under, prefixes))  # an enclosing cached query depends on these
+        event_cache = self._event_cache.current() if self._shows_stored_events() else {}
         key = " ".join(prefixes)
-        entry = read_cache.get(key)
+        entry = event_cache.get(key)
         if entry is None or entry.upto < cut.position:
+            # Load without `valid_on`, so that the entry serves every effective date.
             load = partial(self.journal.below, *prefixes, until=Cut(cut.position))
-            histories = self.remembered(key, load, cut.position).values()
-            entry = read_cache[key] = _CachedEvents(
-                cut.position, [r for history in histories for r in history]
-            )
+            histories = self.remembered(key, load, at=cut.position).values()
+            events = [recorded for history in histories for recorded in history]
+            entry = event_cache[key] = _CachedEvents(cut.position, events)
         return [*filter(cut.keeps, entry.history)]
 
     def _cut_at(self, position: int, valid_on: date | None) -> tuple[Cut, AsOf]:
@@ -310,13 +326,14 @@ class Ledger:
         content = content or canonical(request)
         mandate = Mandate(by=by, on=self.today(), command=command)
         command_record = Command(by.person, command, fingerprint(content))
-        while self.journal.first_answer(mandate, content) is None:
+        while self.journal.original_receipt(mandate, content) is None:
             try:
                 with self._recorder.writing() as connection, connection.transaction():
                     connection.execute(f"select {LIMIT_LOCK_WAIT}")
                     return document_files.store_file(connection, body, media_type, command_record)
             except CommandTaken:
                 continue  # the same command was sent twice at once, and the other one was first
+        # The command is a repeat, so its file is stored already.
         with self._recorder.connection() as connection:
             return document_files.stored_file(connection, address)
 
@@ -326,13 +343,14 @@ class Ledger:
             stored_file = document_files.file_content(connection, address)
         if stored_file is None:
             raise Unknown(f"không có tệp {address}")
-        self.checked.expect_file(address, stored_file[1])
+        _media_type, content = stored_file
+        self.checked.expect_file(address, content)  # the content must still match its hash
         return stored_file
 
     def expecting(self, files: Iterable[str]) -> Self:
         """Return a copy that treats these files as stored, for the command that stores them."""
         twin = copy(self)
-        twin._expected |= frozenset(files)  # noqa: SLF001 — it is our own
+        twin._pending_files |= frozenset(files)  # noqa: SLF001 — it is our own
         return twin
 
     def at_given_times(self, time: Callable[[], datetime]) -> Ledger:
@@ -340,50 +358,52 @@ class Ledger:
 
         Only the database's owner can record through it.
         """
-        return Ledger(self._recorder.at_given_times(time), self.today, self.log, named=self._named)
+        return Ledger(
+            self._recorder.at_given_times(time), self.today, self.log, named=self._get_name
+        )
 
     def setting_back(self) -> Ledger:
         """Return the owner's ledger for confirming a clock that is behind the last event."""
-        twin = Ledger(self._recorder.setting_back(), self.today, self.log, named=self._named)
-        twin.sets_back = True
+        twin = Ledger(self._recorder.setting_back(), self.today, self.log, named=self._get_name)
+        twin.can_reset_clock = True
         return twin
 
     def unkept(self, addresses: Sequence[str]) -> set[str]:
-        """Return those of some SHA-256 values for which no file is stored."""
+        """Return the SHA-256 values whose files are neither stored nor passed to `expecting`."""
         with self._recorder.connection() as connection:
-            return document_files.not_stored(connection, addresses) - self._expected
+            return document_files.missing_files(connection, addresses) - self._pending_files
 
     def names(self, council: str, persons: Sequence[str]) -> dict[str, StoredName]:
         """Return the names for a council's references; the caller checks who may see them."""
         with self.glancing() as connection:
-            return names(connection, council, persons)
+            return read_names(connection, council, persons)
 
     def application(
         self, *, name: str | None = None, whole: bool = False
     ) -> type[LedgerApplication]:
-        """Return this ledger as a read-only application class of the library (ADR 47).
+        """Return this ledger as a read-only application class of `eventsourcing` (ADR 47).
 
         It is named like the first log, so a successor log does not rename it. With `whole`, events
         have their erasable parts.
         """
         if name is None:
-            if self._named is None:
+            if self._get_name is None:
                 raise ValueError("a ledger that was opened without keys needs a name")
-            name = self._named()
-        return bound(self._recorder, name, whole=whole)
+            name = self._get_name()
+        return bind_application(self._recorder, name, whole=whole)
 
     def connections(self) -> dict[str, int]:
         """Return how many database connections are allowed, exist, and are idle."""
         return self._recorder.connections()
 
     def close(self) -> None:
-        """Close every connection and the journal of promises."""
+        """Close every connection, and the "journal of promises", a file of confirmed events."""
         self._recorder.close()
 
 
 def head_of(connection: Connection[Any]) -> AsOf:
     """Return the last position and its time, as a reading connection sees them."""
-    row = connection.execute(MOMENT, (None,)).fetchone()
+    row = connection.execute(SELECT_HEAD_AND_TIME, (None,)).fetchone()
     if row is None:
         raise RuntimeError("the one row of ledger.head is gone")
     return AsOf(*row)

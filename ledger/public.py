@@ -17,7 +17,7 @@ from ledger.acts import submitting
 from ledger.audit.evidence.findings import BundleFindings
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.verification import VerificationResult, verify_ledger
-from ledger.desk.signing.papers import with_outdated
+from ledger.desk.signing.papers import with_outdated_notices
 from ledger.importing.season_files.founding import init
 from ledger.inspection.signals.query import signals
 from ledger.journal.application import LedgerApplication
@@ -199,7 +199,7 @@ def put(
     )
     codes = {name: str(value) for name, value in path.items()}
     receipt = submitting.put(ledger, act, codes, fields, by=by, command=key, version=version)
-    return with_outdated(ledger, fields, receipt)
+    return with_outdated_notices(ledger, fields, receipt)
 
 
 def _as_text(value: object) -> str:

@@ -21,35 +21,35 @@ from ledger.kernel.bilingual import both
 
 _CLONE = Path(__file__).resolve().parent.parent
 # PostgreSQL refuses to run as root, and other accounts can rarely enter root's home directory.
-_ROOTS_PLACE = Path("/var/lib/thidua")
+_ROOT_DATA_PARENT = Path("/var/lib/thidua")
 FIRST_START = "first-start"
 """The marker file of a data directory whose ledger still awaits its first administrator."""
 
 
 def default_data_directory() -> Path:
-    """Return `.data/` in the clone; for root, a directory below /var/lib.
+    """Return `.data/` in the clone, or `~/.local/share/thidua` if installed as a package.
 
-    Root's directory is named after the clone. If the program was installed as a package, it has a
-    fixed name, whatever the virtual environment. But if there is exactly one directory that an
-    earlier release named after the environment, that one is used.
+    Root's directory is below /var/lib instead, and named after the clone. For a package it has a
+    fixed name, whatever the virtual environment, unless a directory that an earlier release named
+    after the environment exists: this environment's, or else the only one.
     """
     in_clone = (_CLONE / "pyproject.toml").exists()
     if os.geteuid() != 0:
         return _CLONE / ".data" if in_clone else Path.home() / ".local" / "share" / "thidua"
     mark = hashlib.sha256(os.fsencode(_CLONE)).hexdigest()[:8]
-    clone_directory = _ROOTS_PLACE / f"{_CLONE.name}-{mark}"
+    clone_directory = _ROOT_DATA_PARENT / f"{_CLONE.name}-{mark}"
     if in_clone or clone_directory.exists():
         return clone_directory
-    fixed_directory = _ROOTS_PLACE / "so"
-    earlier = [] if fixed_directory.exists() else ledgers_in(_ROOTS_PLACE, f"{_CLONE.name}-*")
+    fixed_directory = _ROOT_DATA_PARENT / "so"
+    earlier = [] if fixed_directory.exists() else ledgers_in(_ROOT_DATA_PARENT, f"{_CLONE.name}-*")
     return earlier[0] if len(earlier) == 1 else fixed_directory
 
 
 def office_data_directory() -> Path:
     """Return where `thidua start` keeps an office's ledger: beside the demo's, never inside it."""
     demo = default_data_directory()
-    if demo.parent == _ROOTS_PLACE and not (_CLONE / "pyproject.toml").exists():
-        return _ROOTS_PLACE / "office"  # whatever the virtual environment
+    if demo.parent == _ROOT_DATA_PARENT and not (_CLONE / "pyproject.toml").exists():
+        return _ROOT_DATA_PARENT / "office"  # whatever the virtual environment
     return demo.with_name(".data-office" if demo.name == ".data" else f"office-{demo.name}")
 
 
@@ -65,16 +65,16 @@ def other_ledgers(data: Path) -> list[Path]:
     """Return root's other data directories, to be listed when a new ledger begins in `data`."""
     if os.geteuid() != 0:
         return []
-    return [directory for directory in ledgers_in(_ROOTS_PLACE) if directory != data]
+    return [directory for directory in ledgers_in(_ROOT_DATA_PARENT) if directory != data]
 
 
-_EVERYWHERE = frozenset({"0.0.0.0", "::"})  # noqa: S104 — a service may listen so; no browser opens it
+_WILDCARD_HOSTS = frozenset({"0.0.0.0", "::"})  # noqa: S104 — a service may listen so; no browser opens it
 MASK = "***"
-_TELLING = 4
+_ALWAYS_MASKED_LENGTH = 4
 """From this length on, a part of a secret is masked everywhere, quoted or not."""
-_WRITTEN_OUT = re.compile(r"password\s*=\s*(.*?)(?=\s+\w+\s*=|&|$)")
+_PASSWORD_PARAMETER = re.compile(r"password\s*=\s*(.*?)(?=\s+\w+\s*=|&|$)")
 """The password in an address like `host=… password=…`, or in a URL's parameters."""
-_MISREAD = re.compile(r"\w+://[^?]*[@/][^?]*@")
+_UNENCODED_PASSWORD = re.compile(r"\w+://[^?]*[@/][^?]*@")
 """An address with an `@` or a `/` before the `@` that ends the password."""
 
 
@@ -335,7 +335,7 @@ class Settings(BaseSettings):
     @property
     def address(self) -> str:
         """Return the address at which people open the service in a browser."""
-        host = "127.0.0.1" if self.host in _EVERYWHERE else self.host
+        host = "127.0.0.1" if self.host in _WILDCARD_HOSTS else self.host
         host = f"[{host}]" if ":" in host else host
         return self.public_url or f"http://{host}:{self.port}"
 
@@ -343,7 +343,7 @@ class Settings(BaseSettings):
     def shares_at_first(self) -> bool | None:
         """Whether rows go to the shared reporting database until an administrator decides.
 
-        None if no such database is configured.
+        None if no such database is configured, or reports are off.
         """
         return not self.reports_consent if self.reports and self.reports_url else None
 
@@ -356,7 +356,7 @@ class Settings(BaseSettings):
         secret_parts = {part for secret in self._secrets() for part in _parts(secret)}
         for part in sorted(secret_parts, key=len, reverse=True):
             text = re.sub(rf"(?<=[\"'«]){re.escape(part)}(?=[\"'»@])", MASK, text)
-            if len(part) >= _TELLING:
+            if len(part) >= _ALWAYS_MASKED_LENGTH:
                 text = text.replace(part, MASK)
         return text
 
@@ -368,7 +368,7 @@ class Settings(BaseSettings):
         for address in filter(None, (self.database_url, self.app_url, *reports)):
             # An address without its scheme still contains the password.
             yield address.split("://", 1)[-1].rpartition("@")[0].partition(":")[2]
-            yield from _WRITTEN_OUT.findall(address)
+            yield from _PASSWORD_PARAMETER.findall(address)
 
     @field_validator(
         "data", "shared", "ledgers", "pg_bin", "keys", "tsa_roots", "mail_file", "witness"
@@ -383,8 +383,8 @@ class Settings(BaseSettings):
     @field_validator("database_url", "app_url", "reports_url", "reports_owner_url")
     @classmethod
     def _require_encoded_password(cls, address: str | None) -> str | None:
-        """Refuse an address that would lead to a machine named by a part of the password."""
-        if address and _MISREAD.match(address):
+        """Refuse a password with a raw `@` or `/`: part of it would be taken for the host."""
+        if address and _UNENCODED_PASSWORD.match(address):
             raise PydanticCustomError(
                 "invalid",
                 "mật khẩu có ký tự phải viết theo kiểu địa chỉ web: @ là %40, / là %2F, : là %3A, "

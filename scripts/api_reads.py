@@ -7,17 +7,26 @@ from collections.abc import Iterator
 from pathlib import Path
 
 OPERATING = {
-    "first_answer",
+    "original_receipt",
     "head",
     "hold_key",
     "wait_promised",
     "wait_replicated",
-    "wants_entries",
+    "has_unsigned_events",
 }
 """What api/ may do with the journal. It may not hand the journal on."""
-ALWAYS = {"execute", "folded", "glancing", "histories", "of_kinds", "states_of", "with_its_act"}
+ALWAYS = {
+    "execute",
+    "folded",
+    "glancing",
+    "histories",
+    "of_kinds",
+    "states_of",
+    "with_its_act",
+}
 OF_A_READER = {
-    "below", "chosen", "column", "issued", "reading", "row", "rows", "state", "states", "streams",
+    "below", "events_at", "column", "issued", "reading", "row", "rows", "state", "states",
+    "streams",
 }  # fmt: skip
 """Other things have these names too, so they count only on a ledger or a reckoning."""
 READER = re.compile(r"(ledger|twin|read|reckoning|(ledger_of|reckoning|rehearsing)\(.*\))$")

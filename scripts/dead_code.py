@@ -17,7 +17,7 @@ ROOT = Path(__file__).parents[1]
 PRODUCT = ("ledger", "api")
 CALLERS = ("bench", "examples", "scripts")
 REGISTERING = [
-    "@act", "@ago", "@on", "@*.callback", "@*.command", "@*.get", "@*.post", "@*serializer",
+    "@act", "@days_ago", "@on", "@*.callback", "@*.command", "@*.get", "@*.post", "@*serializer",
     "@*validator",
 ]  # fmt: skip
 """Decorators that hand a function to whatever calls it."""
@@ -32,8 +32,11 @@ USED_ELSEWHERE = [
     # Programs that follow docs/python.md call these.
     "application_of", "start_again",
     # These are looked up by name, or are fields of stored data.
-    "CHAPTERS", "_Moment", "finance", "forget_events", "join", "main", "over_person", "own_title",
+    "CHAPTERS", "_Moment", "finance", "forget_events", "join", "main", "overwritten_person",
+    "own_title",
     "register", "router", "serve",
+    # These fields of named tuples are read by unpacking.
+    "events_so_far", "line_index", "stated_version",
     # Tests build logs and signed notes with these parts of the published formats.
     "bundles_of", "root_of", "tiles_of", "with_signatures",
 ]  # fmt: skip

@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 LIMITS = {
-    "vague name": 524,
-    "participle function": 172,
+    "vague name": 500,
+    "participle function": 43,
     "«Tell» docstring": 0,
-    "dense statement": 2,
+    "dense statement": 0,
 }
 IRREGULAR = """agreed begun chosen done drawn found given gone held kept known lost made meant said
 seen sent shown taken told written"""

@@ -25,6 +25,7 @@ from ledger.ledger import Ledger
 from ledger.operations.bootstrap import prepare
 from ledger.operations.hosting.register import Register
 from ledger.settings import Settings
+from ledger.tables import headings
 from tests import server
 from tests.exploring import Exploring
 from tests.opening import check_ledger, open_ledger
@@ -43,6 +44,19 @@ gc.set_threshold(50_000, 20, 50)  # as in the service
 
 # Each new HTTP client would read all root certificates, which takes longer than most requests.
 httpcore2.default_ssl_context = cache(httpcore2.default_ssl_context)
+
+_build_lookup, _LOOKUPS = headings._heading_lookup, {}
+
+
+def _cached_lookup(headings_by_column):
+    """Normalise accepted headings once; for each sheet anew, it takes a sixth of a test of `load`."""
+    key = tuple((column, *accepted) for column, accepted in headings_by_column.items())
+    if key not in _LOOKUPS:
+        _LOOKUPS[key] = _build_lookup(headings_by_column)
+    return _LOOKUPS[key].copy()
+
+
+headings._heading_lookup = _cached_lookup
 
 os.environ.setdefault("THIDUA_WORKERS", "1")  # a service of a test that is not about several
 

@@ -202,7 +202,7 @@ def _bare(hint: Any) -> tuple[Any, tuple[Any, ...]]:
 
 
 def _special(marks: tuple[Any, ...]) -> Callable[[object], Any] | None:
-    return next((m._judged for m in marks if isinstance(m, values._From)), None)
+    return next((m._parse for m in marks if isinstance(m, values._ParsedBy)), None)
 
 
 def _pattern(marks: tuple[Any, ...]) -> str | None:

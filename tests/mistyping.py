@@ -1,7 +1,7 @@
 """Correct or void a recorded event by its position, as its form would."""
 
 from ledger.acts.correcting.in_place import entry_at
-from ledger.acts.correcting.requests import acts_that_record, request_of, typed_into
+from ledger.acts.correcting.requests import acts_that_record, request_of, values_for_model
 from tests.season.oracle import Put
 from tests.season.playing import told
 
@@ -11,7 +11,7 @@ def read_back(ledger, position):
     entry = entry_at(ledger, position)
     action, first = acts_that_record(entry)[0], entry[0]
     known = request_of(ledger, action, entry)
-    body = typed_into(action.body, known)
+    body = values_for_model(action.body, known)
     body |= {k: v for k in ("on_behalf_of", "represented", "source") if (v := getattr(first, k))}
     path = {name: known[name] for name in action.parameters}
     by = first.by.person, first.by.body, first.by.role.value

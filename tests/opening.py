@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from ledger.audit.verification import Discrepancy
-from ledger.journal.entries import Made, SignedEntries
+from ledger.journal.entries import NewEntries, SignedEntries
 from ledger.ledger import Ledger
 from ledger.operations import bootstrap
 from ledger.proofs.signing.keys import APP, AppKey, Keyring
@@ -27,15 +27,15 @@ class NoEntries(SignedEntries):
     def __init__(self) -> None:
         super().__init__(KEYS.app)
 
-    def know(self, connection: Any, *, again: bool = False) -> AppKey:
+    def accepted_key(self, connection: Any, *, again: bool = False) -> AppKey:
         """Ask nothing."""
         return KEY
 
-    def look(self, cursor: Any, before: Any) -> None:
+    def read_chain_ends(self, cursor: Any, before: Any) -> None:
         """Ask nothing."""
 
-    def made(self, cursor: Any, rows: Any) -> Made:
-        return Made([], [])
+    def sign_new(self, cursor: Any, rows: Any) -> NewEntries:
+        return NewEntries([], [])
 
 
 def open_ledger(

@@ -13,9 +13,9 @@ from pydantic import BaseModel
 
 from ledger.acts import submitting
 from ledger.acts.act import Action
-from ledger.acts.faults import HEADERS, part_of
-from ledger.acts.needed import Needed, NeededWhen
-from ledger.kernel.refusals import LedgerError, Moved
+from ledger.acts.faults import HEADERS, types_at_path
+from ledger.acts.required_fields import Needed, NeededWhen
+from ledger.kernel.refusals import LedgerError, StreamChanged
 from tests.plain import codes_in
 
 
@@ -46,7 +46,7 @@ def wrong_with(
         name = error.path[0] if error.path else None
         if name is None or name in {*HEADERS, *where}:
             continue
-        if part_of(action.body, error.path) is None:
+        if types_at_path(action.body, error.path) is None:
             wrong.append(f"{error.path}: không có trong yêu cầu")
         elif error.path == (name,) and getattr(body, str(name)) is None and asks(error.says):
             marks = action.body.model_fields[str(name)].metadata
@@ -68,7 +68,11 @@ def every_refusal_is_read() -> Iterator[None]:
         except LedgerError as answer:
             action, where, body = request[:3]
             by = desk.mandate.by.body
-            wrong = [] if isinstance(answer, Moved) else wrong_with(action, where, body, answer, by)
+            wrong = (
+                []
+                if isinstance(answer, StreamChanged)
+                else wrong_with(action, where, body, answer, by)
+            )
             if wrong:
                 raise AssertionError(f"{action.name}: {'; '.join(wrong)}") from answer
             raise

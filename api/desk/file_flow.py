@@ -4,6 +4,10 @@ Each kind of upload subclasses `FileFlow` with its parser, the body of its previ
 after the preview. The preview carries a digest of what it would record. If the ledger has changed
 since, the preview is shown again, so that nobody records what they have not seen. A list of units
 and a season's files fit no single form, so they are recorded straight from the preview.
+
+The preview asks about whatever is unclear in the file. The user's `answers` are stored with the
+file, which is parsed again with them. A `hat` is the user in their current role, an `act` a
+command's name, and `mark` the digest. A file with a `GLANCE` was "dropped" into the clerk's inbox.
 """
 
 from abc import ABC, abstractmethod
@@ -17,37 +21,40 @@ from fastapi import Path
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.desk.forms.beside_tables import keep_papers
-from api.desk.forms.sent import Sent
+from api.desk.forms.cited_uploads import store_paper_files
+from api.desk.forms.submissions import Submission
 from api.desk.hats import Hat
-from api.desk.previews import ShownPreview, back_to, said_about
-from api.pages.rendering import Page, render
+from api.desk.previews import ShownPreview, preview_query, updated_answers
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from ledger.desk.drafts import shared, uploads
+from ledger.desk.drafts.concurrent_changes import changes_since
 from ledger.desk.drafts.office_files import (
     FORM,
     KEPT_DAYS,
     OfficeFile,
-    explain,
     office_file,
     remove_file,
+    save_file_answers,
 )
-from ledger.desk.drafts.overtaking import changes_since
 from ledger.desk.forms.form_fields import FormField
 from ledger.exports.workbooks.sheet import XLSX
-from ledger.importing.documents.filled_form import DEFAULT
-from ledger.importing.documents.inbox import GLANCE, read_with, tell_waiting
+from ledger.importing.documents.filled_form import DEFAULTED_PREFIX
+from ledger.importing.documents.inbox import GLANCE, bundle_of, share_answers
 from ledger.importing.documents.recognising import UNITS
-from ledger.importing.documents.table_papers import KEEPS, keeping_offer
+from ledger.importing.documents.table_papers import (
+    drop_preset_tick,
+)
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Conflict, NotAllowed, Unknown
-from ledger.kernel.values import position_written
+from ledger.kernel.values import parse_position
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
+from ledger.tables.annotated_copy import annotate_file
 from ledger.tables.answers import Answers, Preview, parse_answers
-from ledger.tables.candidates import NO, YES, name_asked
+from ledger.tables.choice_questions import NO, YES, name_in_unit_question
 from ledger.tables.faults import FileFault
 from ledger.tables.files.limits import MEGABYTE, MOST_BYTES, reading_in_time
-from ledger.tables.noted import with_notes
 
 Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 CHECK = "summary.check"
@@ -61,7 +68,7 @@ def upload_address(hat: Hat, act: str, suffix: str = "") -> str:
 
 
 def expect_clerk(hat: Hat, work: str) -> None:
-    """Raise NotAllowed unless the role is the standing body."""
+    """Raise NotAllowed unless the user acts for the council's secretariat (standing body)."""
     if hat.actor.role is not Role.STANDING_BODY:
         raise NotAllowed(f"việc {work} là của {Role.STANDING_BODY.viet}")
 
@@ -72,7 +79,7 @@ def attachment_response(name: str, content: bytes, media_type: str = XLSX) -> Re
     return Response(content, media_type=media_type, headers={"Content-Disposition": disposition})
 
 
-def asking_page(
+def upload_page(
     request: Request, ledger: Ledger, hat: Hat, act: str, title: str, fault: str, **context: object
 ) -> Response:
     """Return the upload page; `fault` says why the previous upload was rejected."""
@@ -88,7 +95,7 @@ class FileFlow(ABC):
 
     template: ClassVar[str]
     """Extends `desk/previewed.html`."""
-    goes_on: ClassVar[str] = "record"
+    accept_button: ClassVar[str] = "record"
     """The value of the button that accepts the file: `record`; `fill` or `keep` lead to a form."""
     cited_by: ClassVar[str] = ""
     """The command whose draft form holds the signed document; by default the file's own."""
@@ -102,30 +109,40 @@ class FileFlow(ABC):
 
     def __init__(self, ledger: Ledger, hat: Hat, file: OfficeFile) -> None:
         """Read the file, and those that were dropped with it and share its preview."""
-        self.ledger, self.hat, self.files = ledger, hat, read_with(ledger, file)
-        self.holder = file.holder(self.cited_by or file.act)
+        self.ledger = ledger
+        self.hat = hat
+        self.files = bundle_of(ledger, file)
+        self.uploads_form = file.attachment_form(self.cited_by or file.act)
         self.address = upload_address(hat, file.act, f"/{file.id}")
         self._read(file)
+        self._adopt_shared_answers(file)
+
+    def _adopt_shared_answers(self, file: OfficeFile) -> None:
+        """Turn answers given for another upload into this file's own, so they can be undone."""
         answers = dict(file.answers)
         shared_keys = {
-            key: name for key, name in self._names_asked() if name in answers and key not in answers
+            own_key: shared_key
+            for own_key, shared_key in self._name_question_keys()
+            if shared_key in answers and own_key not in answers
         }
-        # Move answers given for another upload to this file's own keys, so they can be undone.
-        if shared_keys:
-            answers |= {key: answers[name] for key, name in shared_keys.items()}
-            answers = {
-                key: answer for key, answer in answers.items() if key not in shared_keys.values()
-            }
-            explain(ledger, file, answers, file.meanings)
-            self._read(replace(file, answers=answers))
+        if not shared_keys:
+            return
+        answers |= {own_key: answers[shared_key] for own_key, shared_key in shared_keys.items()}
+        answers = {key: value for key, value in answers.items() if key not in shared_keys.values()}
+        save_file_answers(self.ledger, file, answers, file.column_meanings)
+        self._read(replace(file, answers=answers))
 
-    def _names_asked(self) -> list[tuple[str, str]]:
-        """Return (key, cross-file key) for each question about an inexactly matched name."""
-        questions = (f.asked for f in (*self.faults, *self.preview.answered.values()) if f.asked)
+    def _name_question_keys(self) -> list[tuple[str, str]]:
+        """Return two keys for each question of the kind «which unit does this name mean?».
+
+        The first holds the answer in this file. The second is the same in all files with that name.
+        """
+        faults = (*self.faults, *self.preview.answered.values())
+        questions = (fault.asked for fault in faults if fault.asked)
         return [
             (question.key, f"_name {name}")
             for question in questions
-            if (name := name_asked(question))
+            if (name := name_in_unit_question(question))
         ]
 
     @classmethod
@@ -135,7 +152,7 @@ class FileFlow(ABC):
         if file is None or file.act != act:
             reasons = f"đã ghi vào sổ, là tệp của người khác, hoặc đã quá {KEPT_DAYS} ngày"
             raise Unknown(f"không có tệp này: có thể {reasons}")
-        return cls(ledger, hat.about(file.place.get("season")), file)
+        return cls(ledger, hat.for_season(file.place.get("season")), file)
 
     def _read(self, file: OfficeFile) -> None:
         self.file, self.preview = file, Preview()
@@ -147,7 +164,7 @@ class FileFlow(ABC):
         """Set `faults`, `state` and `lines`."""
 
     @abstractmethod
-    def asked(self) -> Sequence[FormField]:
+    def extra_fields(self) -> Sequence[FormField]:
         """Return the fields beside the table, whose values are kept with the file."""
 
     @abstractmethod
@@ -155,12 +172,12 @@ class FileFlow(ABC):
         """Return what the template needs besides this object."""
 
     @abstractmethod
-    def follow(self, request: Request, submission: Sent) -> Response:
+    def accept(self, request: Request, submission: Submission) -> Response:
         """Accept the file as previewed. Raises Conflict if the ledger has changed since."""
 
     @property
-    def plan_noted(self) -> Mapping[str, str]:
-        """Return what `follow` stores with the file's answers, to be checked when recording."""
+    def plan_to_store(self) -> Mapping[str, str]:
+        """Return what `accept` stores with the file's answers, to be checked when recording."""
         return {}
 
     def drop(self) -> None:
@@ -168,8 +185,8 @@ class FileFlow(ABC):
         for file in self.files:
             remove_file(self.ledger, file)
 
-    def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
-        """Return content and errors of each file that has some, by its name."""
+    def files_with_faults(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
+        """Return (content, errors) by file name; by default the one file, even without errors."""
         return {self.file.name: (self.file.content, self.faults)}
 
     @property
@@ -177,18 +194,21 @@ class FileFlow(ABC):
         """Return a digest of what would be recorded, then one of each line of the preview."""
         return " ".join(map(_digest, (self.state, *self.lines)))
 
-    def marked(self, name: str = "") -> Response:
+    def annotated_download(self, name: str = "") -> Response:
         """Return a file as a workbook with a note at each cell that has an error."""
-        name, faulty = name or self.file.name, self.faulty()
-        if name not in faulty:
+        name = name or self.file.name
+        faulty_files = self.files_with_faults()
+        if name not in faulty_files:
             raise Unknown(f"trong các tệp này không có tệp {name[:80]} có lỗi")
-        annotated_file = with_notes(name, *faulty[name])
-        apart = f"{annotated_file.name.removesuffix('.xlsx')}-de-rieng.xlsx"
-        return attachment_response(
-            annotated_file.name if annotated_file.is_copy else apart, annotated_file.content
-        )
+        content, faults = faulty_files[name]
+        workbook = annotate_file(name, content, faults)
+        if workbook.is_copy:
+            return attachment_response(workbook.name, workbook.content)
+        # A copy would lose content, so the workbook lists the errors separately («để riêng»).
+        list_name = f"{workbook.name.removesuffix('.xlsx')}-de-rieng.xlsx"
+        return attachment_response(list_name, workbook.content)
 
-    def shown(
+    def render_preview(
         self,
         request: Request,
         refused: Mapping[str, Sequence[str]] = {},
@@ -200,10 +220,14 @@ class FileFlow(ABC):
         If an earlier preview is outdated, `seen` is its `mark` and `opened` is the ledger's
         position when it was shown. The page then lists what has changed.
         """
-        since = position_written(opened or request.query_params.get("outdated", ""))
+        since = parse_position(opened or request.query_params.get("outdated", ""))
         window = request.query_params.get("rows", "")
-        seen_digests = {*(seen or "").split()}
-        no_changes: list[str] | None = [] if "outdated" in request.query_params else None
+        changed_lines: list[str] | None = None  # None means that the preview was not outdated
+        if seen is not None:
+            seen_digests = set(seen.split())
+            changed_lines = [line for line in self.lines if _digest(line) not in seen_digests]
+        elif "outdated" in request.query_params:
+            changed_lines = []
         preview = ShownPreview(self.preview, self.faults, self.file.answers, window, self.remarks)
         return render(
             request, self.template, Page(f"Đọc tệp {self.file.name}"),
@@ -211,63 +235,96 @@ class FileFlow(ABC):
             file=self.file, refused=refused, dropped=GLANCE in self.file.answers,
             preview=preview, opened=self.ledger.journal.head()[0],
             meanwhile=changes_since(self.ledger, since, self.file.place) if since else (),
-            asked=[replace(f, faults=tuple(refused.get(f.name, ()))) for f in self.asked()],
-            moved=no_changes
-            if seen is None
-            else [line for line in self.lines if _digest(line) not in seen_digests],
+            asked=[replace(f, faults=tuple(refused.get(f.name, ()))) for f in self.extra_fields()],
+            moved=changed_lines,
             edited="edited" in request.query_params, **self.template_context(request),
         )  # fmt: skip
 
-    def answer(self, request: Request, submission: Sent) -> Response:
+    def submit_answers(self, request: Request, submission: Submission) -> Response:
         """Store the author's answers; then show the preview again, or accept the file as shown."""
-        ledger, file, button = self.ledger, self.file, submission.own.get("_do")
+        file = self.file
+        button = submission.controls.get("_do")
         if button == "drop":
             self.drop()
             upload_url = upload_address(self.hat, file.act, f"?{urlencode(dict(file.place))}")
             return RedirectResponse("/" if GLANCE in file.answers else upload_url.rstrip("?"), 303)
-        answers = said_about(file.answers, submission)
-        fields = self.asked()
-        mark = self.mark
-        # Confirmations are ticked by default, so a tick that was left alone is not an edit.
-        shown_answers = dict.fromkeys(self.preview.confirmations, YES) | dict(file.answers)
-        changes = (
-            dict.fromkeys(self.preview.confirmations, YES) | answers
-        ).items() ^ shown_answers.items()
-        is_edited = any(not key.startswith(DEFAULT) for key, _ in changes)
-        is_edited = is_edited and self.goes_on != "keep"  # its form and preview show the edits
-        papers = {field.name for field in fields if field.kind == "upload"}
-        text_fields = {field.name for field in fields} - papers
+        answers = updated_answers(file.answers, submission)
+        fields = self.extra_fields()
+        mark_before_input = self.mark
+        # "keep" leads to a form and a preview of its own, which show the edits.
+        has_unseen_edits = self._has_edits(answers) and self.accept_button != "keep"
+        upload_fields = {field.name for field in fields if field.kind == "upload"}
+        text_fields = {field.name for field in fields} - upload_fields
         answers |= {name: value.strip() for name, value in submission.typed if name in text_fields}
-        if answers.get(KEEPS) and keeping_offer({}, self.preview).value:
-            del answers[KEEPS]  # a preset tick is no consent to columns that are left unread later
-        explain(ledger, file, answers, file.meanings)
-        new = {k: v for k, v in answers.items() - file.answers.items() if v != NO}
-        tell_waiting(ledger, file, {name: new[k] for k, name in self._names_asked() if k in new})
-        if (removed_field := submission.own.get("_remove", "")) in papers and (
-            draft := shared.opened_by(ledger, file.by, answers.get(FORM, ""))
-        ):
-            uploads.remove(ledger, draft, removed_field)
-        refusals = keep_papers(ledger, self.holder, submission, papers)
-        records = self.goes_on == "record"
-        if not refusals and (button != self.goes_on or is_edited or (records and submission.files)):
-            return RedirectResponse(
-                self.address + back_to(submission, is_edited=button == self.goes_on), 303
-            )
+        drop_preset_tick(answers, self.preview)  # a default tick is no consent to store the file
+        save_file_answers(self.ledger, file, answers, file.column_meanings)
+        self._share_name_answers(answers)
+        refusals = self._store_signed_copies(submission, upload_fields, answers.get(FORM, ""))
+        wants_to_accept = button == self.accept_button
+        has_unseen_files = self.accept_button == "record" and submission.files
+        accepts_as_shown = wants_to_accept and not has_unseen_edits and not has_unseen_files
+        if not refusals and not accepts_as_shown:
+            query = preview_query(submission, is_edited=wants_to_accept)
+            return RedirectResponse(self.address + query, 303)
         if answers != file.answers:
             self._read(replace(file, answers=answers))
-        if refusals:
-            return self.shown(
-                request, {n: [f"Chưa nhận bản đã ký. {w[0]}"] for n, w in refusals.items()}
-            )
+        if refusals:  # «the signed copy was not accepted», and why
+            faults = {
+                field: [f"Chưa nhận bản đã ký. {reasons[0]}"] for field, reasons in refusals.items()
+            }
+            return self.render_preview(request, faults)
+        return self._accept_unless_outdated(request, submission, mark_before_input)
+
+    def _has_edits(self, answers: Mapping[str, str]) -> bool:
+        """Return whether the user changed a stored answer; a default left alone is no change."""
+        default_ticks = dict.fromkeys(self.preview.confirmations, YES)
+        old_answers = default_ticks | dict(self.file.answers)
+        new_answers = default_ticks | dict(answers)
+        differences = new_answers.items() ^ old_answers.items()
+        return any(not key.startswith(DEFAULTED_PREFIX) for key, _ in differences)
+
+    def _share_name_answers(self, answers: Mapping[str, str]) -> None:
+        """Apply new answers about a unit's name to the user's other files in the inbox."""
+        changes = answers.items() - self.file.answers.items()
+        new_answers = {key: answer for key, answer in changes if answer != NO}
+        shared_answers = {
+            shared_key: new_answers[own_key]
+            for own_key, shared_key in self._name_question_keys()
+            if own_key in new_answers
+        }
+        share_answers(self.ledger, self.file, shared_answers)
+
+    def _store_signed_copies(
+        self, submission: Submission, upload_fields: set[str], draft_id: str
+    ) -> dict[str, list[str]]:
+        """Store or remove the documents attached to the table; return any refusals, by field.
+
+        A removed document is also removed from the draft form that this table has filled in.
+        """
+        removed_field = submission.controls.get("_remove", "")
+        if removed_field in upload_fields and (
+            draft := shared.open_form(self.ledger, self.file.by, draft_id)
+        ):
+            uploads.remove(self.ledger, draft, removed_field)
+        return store_paper_files(self.ledger, self.uploads_form, submission, upload_fields)
+
+    def _accept_unless_outdated(
+        self, request: Request, submission: Submission, mark_before_input: str
+    ) -> Response:
+        """Accept the file if it is as the user saw it; otherwise show what has changed."""
+        records_now = self.accept_button == "record"
         # If a check page follows, the mark is optional and leaves out what was just typed.
-        seen_mark = submission.own.get("_mark", "" if records else mark)
+        seen_mark = submission.controls.get("_mark", "" if records_now else mark_before_input)
         try:
-            if seen_mark == (self.mark if records else mark):
-                self.file = replace(self.file, answers={**self.file.answers, **self.plan_noted})
-                return self.follow(request, submission)
+            expected_mark = self.mark if records_now else mark_before_input
+            if seen_mark == expected_mark:
+                self.file = replace(self.file, answers={**self.file.answers, **self.plan_to_store})
+                return self.accept(request, submission)
         except Conflict:
             self._read(self.file)
-        return self.shown(request, seen=seen_mark, opened=submission.own.get("_opened", ""))
+        return self.render_preview(
+            request, seen=seen_mark, opened=submission.controls.get("_opened", "")
+        )
 
 
 def _digest(content: object) -> str:

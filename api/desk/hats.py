@@ -5,27 +5,27 @@ from typing import Annotated
 from fastapi import Depends, Path
 from starlette.requests import Request
 
-from api.asking import ROLE_OF_BODY, Asked, By, acting
+from api.dependencies import ROLE_OF_BODY, By, CurrentLedger, actor_in_role
 from api.pages.hat import Hat
 from ledger.acts.policy import holds_role
 from ledger.kernel.refusals import NotAllowed
-from ledger.questions.organising.present_roles import at_work, seasons_of
+from ledger.questions.organising.present_roles import seasons_of, work_context
 
-__all__ = ["Hat", "Worn"]
+__all__ = ["CurrentHat", "Hat"]
 
 
 def _hat(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     caller: By,
     hat: Annotated[str, Path(pattern=ROLE_OF_BODY)],
 ) -> Hat:
     """Return the role named in the URL. Raises NotAllowed unless the caller holds it today."""
-    worn = Hat(acting(caller, hat))
+    worn = Hat(actor_in_role(caller, hat))
     if not holds_role(ledger, worn.actor, ledger.today()):
         role, body = worn.actor.role.viet, worn.actor.body
         raise NotAllowed(f"hôm nay anh/chị không giữ vai trò {role} của {body}")
-    roles = at_work(ledger, caller.person, ledger.today()).roles
+    roles = work_context(ledger, caller.person, ledger.today()).roles
     titles = (r.title for r in roles if (r.body, r.role) == (worn.actor.body, worn.actor.role))
     seasons = seasons_of(roles, worn.actor.body, worn.actor.role)
     season = request.path_params.get("season") or request.query_params.get("season")
@@ -34,4 +34,4 @@ def _hat(
     return worn
 
 
-Worn = Annotated[Hat, Depends(_hat)]
+CurrentHat = Annotated[Hat, Depends(_hat)]

@@ -3,7 +3,7 @@
 The user can answer the parser's questions and correct cells in the grid. The file itself
 never changes: answers and corrections («rulings») are stored beside it, and applied
 whenever it is parsed again. Here a `place` is a cell address such as `D9`, and a row's
-`role` is what the parser took it for, such as a heading.
+`role` is what the parser took it for: "heading", "group", "line" (data), "total" or "out" (unread).
 """
 
 from collections import Counter, defaultdict
@@ -11,59 +11,86 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from api.desk.forms.sent import Sent
-from ledger.importing.documents.filled_form import DEFAULT
+from api.desk.forms.submissions import Submission
+from ledger.importing.documents.filled_form import DEFAULTED_PREFIX
 from ledger.kernel import patterns as re
-from ledger.kernel.values import position_written
+from ledger.kernel.values import parse_position
 from ledger.tables.answers import Preview, answers_in
-from ledger.tables.candidates import YES
-from ledger.tables.cells import words
+from ledger.tables.cells import cell_text
+from ledger.tables.choice_questions import YES
 from ledger.tables.faults import FileFault, printable_excerpt, questions_of
-from ledger.tables.files.sheets import Sheet, SheetRow, letters, width_of
+from ledger.tables.files.sheets import Sheet, SheetRow, column_letters, width_of
 from ledger.tables.grids import IGNORED, ROW_ROLES
-from ledger.tables.headings import plain
-from ledger.tables.overruling import EMPTIED, not_followed, rulings_said
-from ledger.tables.questions import NAMES, RULING, TICKS, FileQuestion
+from ledger.tables.headings import normalised_text
+from ledger.tables.overruling import EMPTIED, describe_all_rulings, unmet_ruling_faults
+from ledger.tables.questions import NAME_EDIT_PREFIX, RULING_PREFIX, TICKS_PREFIX, FileQuestion
 from ledger.tables.table import cell_at
 
 _ROWS, _COLUMNS, _CELLS = 300, 150, 8_000
 """The most rows of a sheet, columns, and cells of all sheets on one page."""
 _FIGURE = re.compile(r"[-+]?\d[\d.,]*\S?|[xX]")
 """A number, perhaps with a note mark, or a cross."""
+_SHORTEST_LABEL = 5
+"""A cell with fewer characters, such as «II.» or «a)», is not quoted as its row's label."""
+_NO_TICKS = "0"
 _WAS = "_was."
 """The name prefix of the hidden field that holds a cell's original text."""
 
 
-def said_about(before: Mapping[str, str], submission: Sent) -> dict[str, str]:
+def updated_answers(before: Mapping[str, str], submission: Submission) -> dict[str, str]:
     """Return a file's answers and corrections, updated from a submitted preview.
 
     A correction that equals the file's own text is removed; a blank one empties the cell.
     """
-    if submission.own.get("_do") == "reset":
+    if submission.controls.get("_do") == "reset":  # keep only what is no answer or correction
         return {key: value for key, value in before.items() if not answers_in({key: value})}
-    inputs = {key: value.replace("\r\n", "\n").replace("\0", "") for key, value in submission.typed}
-    for key in [key for key in inputs if key.startswith(TICKS)]:
-        ticks = ",".join(value for name, value in submission.typed if name == key and value != "0")
-        inputs[key] = YES if ticks == submission.own.get(f"_preset.{key}") else ticks or "0"
-    answers = {k: v for k, v in before.items() if not (k in inputs and k.startswith(DEFAULT))}
+    inputs = _inputs_of(submission)
+    # If a question with a default is on the page, forget its old answer, so that blank resets it.
+    defaulted_keys = {key for key in inputs if key.startswith(DEFAULTED_PREFIX)}
+    answers = {key: answer for key, answer in before.items() if key not in defaulted_keys}
     answers |= answers_in(inputs)
-    for key, value in inputs.items():
-        if key.startswith(NAMES) and value.strip() in {"", submission.own.get(_WAS + key)}:
-            answers.pop(key, None)
-        elif key.startswith(RULING):
-            answers[key] = value.strip() or EMPTIED
-            if _lines(value) == _lines(submission.own.get(_WAS + key, "")):
-                del answers[key]
-    for key, answer in [*answers.items()]:
-        cell, corrects, value = answer.partition("=")
-        if corrects and cell.startswith(RULING):  # a correction that a question proposed
-            del answers[key]
-            if answers.get(cell) == before.get(cell):
-                answers[cell] = value
+    _keep_real_edits(answers, inputs, submission.controls)
+    _apply_accepted_corrections(answers, before)
     return answers
 
 
-def _lines(text: str) -> list[list[str]]:
+def _inputs_of(submission: Submission) -> dict[str, str]:
+    """Return one value per field. A group of checkboxes is joined, or YES if ticked as proposed."""
+    inputs = {key: value.replace("\r\n", "\n").replace("\0", "") for key, value in submission.typed}
+    for key in [key for key in inputs if key.startswith(TICKS_PREFIX)]:
+        values = (value for name, value in submission.typed if name == key)
+        ticks = ",".join(value for value in values if value != _NO_TICKS)
+        is_as_proposed = ticks == submission.controls.get(f"_preset.{key}")
+        inputs[key] = YES if is_as_proposed else ticks or _NO_TICKS
+    return inputs
+
+
+def _keep_real_edits(
+    answers: dict[str, str], inputs: Mapping[str, str], controls: Mapping[str, str]
+) -> None:
+    """Keep an edited name or cell in `answers` only if it differs from the file's own text."""
+    for key, value in inputs.items():
+        original = controls.get(_WAS + key, "")
+        if key.startswith(NAME_EDIT_PREFIX) and value.strip() in {"", original}:
+            answers.pop(key, None)
+        elif key.startswith(RULING_PREFIX):
+            answers[key] = value.strip() or EMPTIED
+            if _words_by_line(value) == _words_by_line(original):
+                del answers[key]
+
+
+def _apply_accepted_corrections(answers: dict[str, str], before: Mapping[str, str]) -> None:
+    """Turn each answer "<cell key>=<text>", which a question proposed, into a cell's correction."""
+    for key, answer in [*answers.items()]:
+        cell_key, equals_sign, text = answer.partition("=")
+        if equals_sign and cell_key.startswith(RULING_PREFIX):
+            del answers[key]
+            was_just_edited = answers.get(cell_key) != before.get(cell_key)
+            if not was_just_edited:
+                answers[cell_key] = text
+
+
+def _words_by_line(text: str) -> list[list[str]]:
     return [line.split() for line in text.strip().splitlines()]
 
 
@@ -71,19 +98,25 @@ class ShownQuestion(NamedTuple):
     """A question where it first arose, with its answer so far."""
 
     question: FileQuestion
-    at: FileFault
+    fault: FileFault
     answer: str = ""
 
     def respelt(self, name: str) -> str:
         """Return a unit's name as the file spells it; "" unless only diacritics differ."""
+        name_words = name.split()
+        # "Which unit is «…»?" quotes the file's text; only its last words are compared.
         match = re.fullmatch("«(.+)» là đơn vị nào.", self.question.asks)
-        file_words = match[1].split()[-len(name.split()) :] if match else []
-        if [*map(plain, file_words)] != [*map(plain, name.split())]:
+        file_words = match[1].split()[-len(name_words) :] if match else []
+        if [*map(normalised_text, file_words)] != [*map(normalised_text, name_words)]:
             return ""
-        return " ".join(
-            new.upper() if old.isupper() else new.title() if old.istitle() else new.lower()
-            for old, new in zip(name.split(), file_words, strict=True)
-        )
+        return " ".join(map(_in_case_of, name_words, file_words, strict=True))
+
+
+def _in_case_of(model: str, word: str) -> str:
+    """Return `word` capitalised like `model`."""
+    if model.isupper():
+        return word.upper()
+    return word.title() if model.istitle() else word.lower()
 
 
 class GridCell(NamedTuple):
@@ -94,7 +127,7 @@ class GridCell(NamedTuple):
     typed: str
     recorded: str
     span: int
-    is_open: bool
+    is_editable: bool
     """Whether it can be corrected."""
     is_wrong: bool
 
@@ -141,30 +174,33 @@ class ShownPreview:
         remarks: Iterable[FileFault] = (),
     ) -> None:
         faults = [*faults]
-        first = {fault.question: fault for fault in reversed(faults)}
-        self.open = [
-            ShownQuestion(question, first[question.key]) for question in questions_of(faults)
+        # A fault that has a `question` can be removed by answering it; the others are errors.
+        first_fault = {fault.question: fault for fault in reversed(faults)}
+        self.open_questions = [
+            ShownQuestion(question, first_fault[question.key]) for question in questions_of(faults)
         ]
-        self.wrong = [fault for fault in faults if not fault.question]
-        self.wrong += () if self.open else not_followed(preview)
-        self.rulings = rulings_said(preview)
+        self.errors = [fault for fault in faults if not fault.question]
+        if not self.open_questions:
+            self.errors += unmet_ruling_faults(preview)  # corrections that could not be followed
+        self.rulings = describe_all_rulings(preview)
         self.is_answered = bool(answers_in(answers))
-        self.window, self._files = window, preview.sheets
+        self.window = window
+        self._files = preview.sheets
         self.confirmations = [*preview.confirmations.values()]
-        past_questions = (
+        answered_questions = (
             ShownQuestion(fault.asked, fault, answers[key])
             for key, fault in preview.answered.items()
             if fault.asked
         )
-        questions = (
-            entry
-            for entry in (*self.open, *past_questions)
+        # `_row` takes its questions out of here, so what remains are the `other_questions`.
+        self._questions = _by_row(
+            (entry.fault, entry)
+            for entry in (*self.open_questions, *answered_questions)
             if entry.question.key not in preview.confirmations
         )
-        self._asked = _by_row((question.at, question) for question in questions)
-        self._faults = _by_row((fault, fault) for fault in self.wrong)
+        self._faults = _by_row((fault, fault) for fault in self.errors)
         self._remarks = _by_row((remark, remark) for remark in remarks)
-        self._room = _CELLS
+        self._cells_left = _CELLS
         self.anchors: dict[tuple[str, str, str], str] = {}
         """The ids of the wrong cells on this page, by file, sheet and cell."""
         self.sheets = [
@@ -172,7 +208,9 @@ class ShownPreview:
             for (file, _), sheet in preview.sheets.items()
             if sheet.rows and not sheet.hidden
         ]
-        self.elsewhere = [question for questions in self._asked.values() for question in questions]
+        self.other_questions = [
+            question for questions in self._questions.values() for question in questions
+        ]
         """The questions that belong to none of the rows shown on this page."""
 
     def cell_named(self, fault: FileFault) -> str:
@@ -184,40 +222,44 @@ class ShownPreview:
         rows = {row.number: row for row in sheet.rows} if sheet and fault.line else {}
         if sheet is None or fault.line not in rows:
             return ""
-        texts = [words(cell) for cell in rows[fault.line].cells or ()]
+        texts = [cell_text(cell) for cell in rows[fault.line].cells or ()]
         column = next(
-            (n for n in range(len(texts)) if fault.cell == f"{letters(n)}{fault.line}"), None
+            (n for n in range(len(texts)) if fault.cell == f"{column_letters(n)}{fault.line}"), None
         )
-        header = [rows[number] for number in sheet.grid.header_rows if number in rows]
-        if column is None or fault.line <= max(sheet.grid.header_rows, default=fault.line):
-            names = {"": " ".join(texts) if column is None else texts[column]}
-        else:
-            row_labels = (text for text in texts if any(map(str.isalpha, text)) and text[4:])
-            heading = " ".join(words(cell_at(row, column)) for row in header)
-            names = {"dòng ": next(row_labels, ""), "cột ": heading}
-        parts = ((prefix, " ".join(text.split())) for prefix, text in names.items())
-        return ", ".join(f"{prefix}«{printable_excerpt(text)}»" for prefix, text in parts if text)
+        if column is None:  # the question is about the whole row
+            return _quotation(" ".join(texts))
+        header_rows = sheet.grid.header_rows
+        is_below_header = header_rows and fault.line > max(header_rows)
+        if not is_below_header:
+            return _quotation(texts[column])
+        row_label = next(filter(_is_label, texts), "")
+        header = [rows[number] for number in header_rows if number in rows]
+        heading = " ".join(cell_text(cell_at(row, column)) for row in header)
+        quotations = (_quotation(row_label, "dòng "), _quotation(heading, "cột "))  # row, column
+        return ", ".join(filter(None, quotations))
 
     def _sheet(self, file: str, sheet: Sheet) -> ShownSheet:
+        """Return a page of a sheet's rows, plus its header and rows with errors or questions."""
         rows, grid = sheet.rows, sheet.grid
         width = min(width_of(rows), _COLUMNS)
-        is_wanted = self.window.startswith(grid.key)
-        start = position_written(self.window.removeprefix(grid.key)) or 0
-        numbers = {row.number for row in rows[start : start + _ROWS] if is_wanted or self._room > 0}
-        marked_rows = [
-            key[2] for key in (*self._asked, *self._faults) if key[:2] == (file, sheet.name)
+        is_requested = self.window.startswith(grid.key)
+        start = parse_position(self.window.removeprefix(grid.key)) or 0
+        # Once the page's budget of cells is spent, only the requested sheet gets its rows.
+        page_rows = rows[start : start + _ROWS] if is_requested or self._cells_left > 0 else ()
+        shown_numbers = {row.number for row in page_rows}
+        pages = _page_labels(rows) if len(shown_numbers) < len(rows) else {}
+        rows_with_faults = [
+            number
+            for file_name, sheet_name, number in (*self._questions, *self._faults)
+            if (file_name, sheet_name) == (file, sheet.name)
         ]
-        pages = {
-            first: f"{rows[first].number}–{rows[first : first + _ROWS][-1].number}"
-            for first in range(0, len(rows) if len(numbers) < len(rows) else 0, _ROWS)
-        }
-        numbers |= {*grid.header_rows, *marked_rows[:_ROWS]}
-        self._room -= len(numbers) * width
+        shown_numbers |= {*grid.header_rows, *rows_with_faults[:_ROWS]}
+        self._cells_left -= len(shown_numbers) * width
         return ShownSheet(
-            FileFault(file, 0, "", "", sheet=sheet.name).place,
+            FileFault(file, 0, "", "", sheet=sheet.name).place,  # named as in error messages
             sheet,
-            [*map(letters, range(width))],
-            [self._row(file, sheet, row, width) for row in rows if row.number in numbers],
+            [*map(column_letters, range(width))],
+            [self._row(file, sheet, row, width) for row in rows if row.number in shown_numbers],
             Counter(grid.role(row.number)[0] for row in rows),
             pages,
         )
@@ -225,44 +267,64 @@ class ShownPreview:
     def _row(self, file: str, sheet: Sheet, row: SheetRow, width: int) -> GridRow:
         key = file, sheet.name, row.number
         faults = self._faults.get(key, [])
-        questions = self._asked.pop(key, [])
-        wrong = {fault.cell for fault in (*faults, *(q.at for q in questions if not q.answer))}
-        cells = [*_cells(sheet, row, width, wrong)]
+        questions = self._questions.pop(key, [])
+        open_faults = [*faults, *(question.fault for question in questions if not question.answer)]
+        cells = [*_cells(sheet, row, width, wrong_places={fault.cell for fault in open_faults})]
         self.anchors |= {
             (file, sheet.name, cell.place): sheet.grid.key + cell.place
             for cell in cells
             if cell.is_wrong
         }
         role, note = sheet.grid.role(row.number)
-        if any(note in {f"tiêu chí {cell.text}", f"mục {cell.text}"} for cell in cells[:1]):
-            note = ""  # the row begins with that number
+        if cells and note in {f"tiêu chí {cells[0].text}", f"mục {cells[0].text}"}:
+            note = ""  # "criterion 3" or "section 3" only repeats the row's first cell
         return GridRow(row.number, role, note, cells, faults, questions, self._remarks.get(key, ()))
 
 
-def _cells(sheet: Sheet, row: SheetRow, width: int, wrong: set[str]) -> Iterator[GridCell]:
+def _cells(sheet: Sheet, row: SheetRow, width: int, wrong_places: set[str]) -> Iterator[GridCell]:
     """Yield a row's cells. In titles and signatures, a text spans the blank cells after it."""
     grid, number = sheet.grid, row.number
+    # Show a figure that has a footnote mark as it is written.
     texts = [
-        sheet.marks.noted.get((number, column)) or words(cell_at(row, column))
+        sheet.marks.noted.get((number, column)) or cell_text(cell_at(row, column))
         for column in range(width)
     ]
-    role = grid.role(number)[0]
-    is_read = bool(wrong) or role not in {"out", "heading"} or grid.ruled_rows.get(number) == "line"
-    is_title = role == "out" and not is_read and not any(map(_FIGURE.fullmatch, texts))
-    runs_on = is_title or grid.header_rows[:-1][:1] == (number,)
+    role, _ = grid.role(number)
+    has_faults = bool(wrong_places)
+    is_data = has_faults or role not in {"out", "heading"} or grid.ruled_rows.get(number) == "line"
+    is_users_group = role == "group" and number in grid.ruled_rows
+    is_title = role == "out" and not is_data and not any(map(_FIGURE.fullmatch, texts))
+    is_top_header = len(grid.header_rows) > 1 and grid.header_rows[0] == number
+    merges_blanks = is_title or is_top_header
 
     def starts_cell(column: int) -> bool:
         return bool(texts[column]) or column == 0 or (number, column) in grid.ruled_cells
 
-    starts = [column for column in range(width) if not runs_on or starts_cell(column)]
+    starts = [column for column in range(width) if not merges_blanks or starts_cell(column)]
     for column, end in zip(starts, [*starts[1:], width], strict=False):
-        place, text = f"{letters(column)}{number}", texts[column]
+        place, text = f"{column_letters(column)}{number}", texts[column]
         corrected_text = grid.ruled_cells.get((number, column), text)
-        value = grid.values.get((number, column), corrected_text)
-        recorded = "" if value.split() == text.split() else value or EMPTIED
-        is_used = column in grid.meanings or (role == "group" and number in grid.ruled_rows)
-        is_open = corrected_text != text or bool(wrong) or (is_read and is_used)
-        yield GridCell(place, text, corrected_text, recorded, end - column, is_open, place in wrong)
+        imported_text = grid.values.get((number, column), corrected_text)
+        recorded = "" if imported_text.split() == text.split() else imported_text or EMPTIED
+        is_parsed = is_data and (column in grid.meanings or is_users_group)
+        is_editable = corrected_text != text or has_faults or is_parsed
+        is_wrong = place in wrong_places
+        yield GridCell(place, text, corrected_text, recorded, end - column, is_editable, is_wrong)
+
+
+def _page_labels(rows: Sequence[SheetRow]) -> dict[int, str]:
+    """Return each page's range of row numbers, such as «301–600», by the index of its first row."""
+    pages = {start: rows[start : start + _ROWS] for start in range(0, len(rows), _ROWS)}
+    return {start: f"{page[0].number}–{page[-1].number}" for start, page in pages.items()}
+
+
+def _is_label(text: str) -> bool:
+    return any(map(str.isalpha, text)) and len(text) >= _SHORTEST_LABEL
+
+
+def _quotation(text: str, prefix: str = "") -> str:
+    text = " ".join(text.split())
+    return f"{prefix}«{printable_excerpt(text)}»" if text else ""
 
 
 def _by_row[T](pairs: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int], list[T]]:
@@ -272,8 +334,8 @@ def _by_row[T](pairs: Iterable[tuple[FileFault, T]]) -> dict[tuple[str, str, int
     return rows
 
 
-def back_to(submission: Sent, *, is_edited: bool = False) -> str:
+def preview_query(submission: Submission, *, is_edited: bool = False) -> str:
     """Return the query string that reopens a preview at the requested or last shown rows."""
-    window = submission.own.get("_rows") or submission.own.get("_window")
+    window = submission.controls.get("_rows") or submission.controls.get("_window")
     query = ({"rows": window} if window else {}) | ({"edited": "1"} if is_edited else {})
     return f"?{urlencode(query)}" if query else ""

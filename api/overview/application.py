@@ -9,14 +9,15 @@ from starlette.responses import HTMLResponse, Response
 from starlette.routing import Mount, Route
 from starlette.staticfiles import StaticFiles
 
-from api.monitoring import is_operator, set_apart
-from api.pages.rendering import ENVIRONMENT, Page
+from api.monitoring import is_operator, with_own_threads
+from api.pages.current_page import Page
+from api.pages.rendering import ENVIRONMENT
 from api.problems import problem, problem_response
 from api.sign_in.guard import SAFE_HEADERS
-from ledger.kernel.system_errors import in_words
+from ledger.kernel.system_errors import describe_os_error
 from ledger.kernel.values import VIETNAM
-from ledger.operations.health import Hanging
-from ledger.operations.hosting.needs import BACKUP_DAYS, VERIFICATION_DAYS, overview
+from ledger.operations.health import DirectoryTimeout
+from ledger.operations.hosting.operator_tasks import BACKUP_DAYS, VERIFICATION_DAYS, overview
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.state import STAGES
 from ledger.operations.hosting.survey import Survey
@@ -29,19 +30,24 @@ _WHO = (
 
 
 def operator_app(register: Register) -> Starlette:
-    """Return the application; it opens no ledger, and knows no ledger's accounts."""
+    """Return the application that shows the operator each ledger's status, as HTML or JSON.
+
+    It opens no ledger, and knows no ledger's accounts.
+    """
     survey = Survey(register)
 
-    @set_apart
+    @with_own_threads
     def ledgers(request: Request) -> Response:
         if not is_operator(request):
             return _refusal(request, 401, _WHO, _CHALLENGE)
         try:
             answer = overview(survey.states(), datetime.now(UTC))
-        except Hanging as hanging:
+        except DirectoryTimeout as hanging:
             return _refusal(request, 503, f"Các sổ chưa ghi được: {hanging}.", {})
         except OSError as error:
-            return _refusal(request, 503, f"Không đọc được danh sách sổ: {in_words(error)}", {})
+            return _refusal(
+                request, 503, f"Không đọc được danh sách sổ: {describe_os_error(error)}", {}
+            )
         if _is_json(request):
             return Response(answer.model_dump_json(), 200, SAFE_HEADERS, "application/json")
         return HTMLResponse(_render(answer=answer), 200, SAFE_HEADERS)

@@ -1,13 +1,15 @@
-"""The page of the hearing file of a disagreement.
+"""The page of a disagreement's hearing file: the case as frozen on escalation to the council.
 
-The list of a season and the sheet from which the council decides are in `api.desk.disagreements`.
+The season's list and the sheet from which the council decides are in `api.desk.disagreements`.
 """
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, page_router
-from api.pages.rendering import CutAsked, Page, called, render
+from api.dependencies import CurrentLedger, page_router
+from api.pages.current_page import Page
+from api.pages.filters import called
+from api.pages.rendering import CutAsked, render
 from ledger.kernel.values import Code
 from ledger.questions.disagreements.dispute import dispute as whole_dispute
 from ledger.questions.disagreements.dispute import hearing_file
@@ -25,7 +27,7 @@ def dispute_page(request: Request, season: Code, dispute: Code) -> Response:
 
 @router.get("/seasons/{season}/disputes/{dispute}/hearing-file")
 def hearing_file_page(
-    request: Request, ledger: Asked, season: Code, dispute: Code, cut: CutAsked
+    request: Request, ledger: CurrentLedger, season: Code, dispute: Code, cut: CutAsked
 ) -> Response:
     """Return the hearing file of a disagreement's last report, compared with the journal."""
     answer = hearing_file(ledger, season, dispute, **cut._asdict())

@@ -1,7 +1,7 @@
 """A hat (tư cách): the role in which a person is working, and the links for that role.
 
 A person may have several roles. Each has its own pages (its "desk", such as `/desk/PC:HEAD`) and
-shortcuts to the pages that it uses most (its "rooms"). An "act" is a command, submitted through
+shortcuts to the pages that it uses most. An "act" is a command, which the user submits through
 a form. The standing body is the council's secretariat: as "clerk", it may enter commands on
 behalf of other organisations, from their paper documents.
 """
@@ -10,15 +10,15 @@ from collections.abc import Mapping
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from api.pages.rendering import address
+from api.pages.current_page import address
 from ledger.acts.act import ACTIONS
+from ledger.acts.custom_regulations import current_scopes, is_called_for, rights_among, scopes_of
 from ledger.acts.guard import allows, is_open
 from ledger.acts.offering import offer_of
 from ledger.acts.policy import TABLE
+from ledger.acts.proxy_entry import rights_open_to_proxy
 from ledger.acts.rights import Right
 from ledger.acts.scope import Scope
-from ledger.acts.standing_in import entered_rights
-from ledger.acts.steps import is_asked, present_scopes, rights_among, scopes_of
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import is_former_standing_body
@@ -31,7 +31,7 @@ _LEADERS = (
     ("Họp trừ bị", "cluster.hold-preparatory"),
     ("Hội nghị tổng kết", "cluster.hold-conference"),
 )
-ROOMS: Mapping[Role, tuple[tuple[str, str], ...]] = {
+SHORTCUTS: Mapping[Role, tuple[tuple[str, str], ...]] = {
     Role.MEMBER: (("Tự chấm điểm", "scorecard.submit"), ("Phiếu của đơn vị", "/own-card")),
     Role.HEAD: _LEADERS,
     Role.DEPUTY: _LEADERS,
@@ -100,81 +100,90 @@ class Hat(NamedTuple):
         """Return whether this role is one of those that may submit an act here."""
         return any(right.role is self.actor.role for right in self.rights(act))
 
-    def enters(self, act: str) -> bool:
+    def may_enter(self, act: str) -> bool:
         """Return whether this role may enter a command on behalf of others, as their clerk."""
         is_clerk = self.actor.role is Role.STANDING_BODY and not self.is_former
-        return is_clerk and bool(entered_rights(TABLE[act], self.rights(act)))
+        return is_clerk and bool(rights_open_to_proxy(TABLE[act], self.rights(act)))
 
     @classmethod
     def at_work(
         cls, ledger: Ledger, actor: Actor, title: str, seasons: tuple[str, ...], season: str | None
     ) -> Hat:
         """Return the hat of a role that works in some seasons, on a page about one or none."""
-        scopes = scopes_of(ledger, actor, [season]) if season else present_scopes(ledger, actor)
+        scopes = scopes_of(ledger, actor, [season]) if season else current_scopes(ledger, actor)
         page_seasons = [scope.season for scope in scopes if scope.season and scope.season_state]
         is_former = bool(page_seasons) and all(
             is_former_standing_body(ledger, actor, code) for code in page_seasons
         )
-        return cls(actor, title, seasons, scopes=scopes, is_former=is_former).about(season)
+        return cls(actor, title, seasons, scopes=scopes, is_former=is_former).for_season(season)
 
     @property
-    def written(self) -> str:
+    def url_part(self) -> str:
         """Return the organisation and role as they appear in URLs, such as `PC:HEAD`."""
         return f"{self.actor.body}:{self.actor.role.value}"
 
     def link(self, path: str = "") -> str:
         """Return the address of a page of the desk in this role."""
-        return address(f"/desk/{self.written}{path}")
+        return address(f"/desk/{self.url_part}{path}")
 
-    def about(self, season: str | None) -> Hat:
-        """Return the hat for a page that is about a season, or about none."""
+    def for_season(self, season: str | None) -> Hat:
+        """Return the hat with `season` set if that is one of several it works in, else cleared."""
         is_one_of_several = season in self.seasons and len(self.seasons) > 1
         return self._replace(season=season if is_one_of_several else None)
 
     def in_season(self, path: str) -> str:
-        """Return the address of a season's page: of the same season, or else of the running one."""
+        """Return the URL of a page in the hat's season, else in its first, else of the desk."""
         season = self.season or next(iter(self.seasons), None)
         return self.link(f"/seasons/{season}{path}" if season else "")
 
     @property
-    def acts(self) -> str:
+    def acts_url(self) -> str:
         """Return the address of the list of the role's acts, without leaving the season."""
         return self.link() + (f"?{urlencode({'season': self.season})}" if self.season else "")
 
     @property
-    def rooms(self) -> tuple[tuple[str, str], ...]:
+    def shortcuts(self) -> tuple[tuple[str, str], ...]:
         """Return the pages on which this role does most of its work: name and address."""
-        rooms = ROOMS.get(self.actor.role, ())
-        return tuple((says, self.room(target)) for says, target in rooms if self._has_room(target))
+        role_shortcuts = SHORTCUTS.get(self.actor.role, ())
+        return tuple(
+            (says, self.shortcut_url(target))
+            for says, target in role_shortcuts
+            if self._has_shortcut(target)
+        )
 
-    def _has_room(self, target: str) -> bool:
-        """Return whether to show a shortcut: a page always, a command if allowed and usual."""
+    def _has_shortcut(self, target: str) -> bool:
+        """Return whether to show a shortcut: a command only if it is allowed and usual.
+
+        A path is always shown, except `/loads/<command>`, which counts as that command.
+        """
         act = target.removeprefix("/loads/")
         if act.startswith("/"):
             return True
         may = act in ACTIONS and self.may(act) and not self.is_former
-        is_usual = offer_of(act).usual
-        return may and any(is_asked(s.rules, act) and is_usual(s.rules) for s in self.scopes)
+        is_usual = offer_of(act).is_routine
+        return may and any(is_called_for(s.rules, act) and is_usual(s.rules) for s in self.scopes)
 
-    def room(self, target: str) -> str:
+    def shortcut_url(self, target: str) -> str:
         """Return the address of a page or of an act's form, without leaving the season."""
         if not target.startswith("/"):
-            return self.form_of(target, season=self.season)
+            return self.form_url(target, season=self.season)
         if self.season and target in _OF_SEASON:
             return self.in_season(target)
-        asks = self.season and target.startswith(("/loads/", "/unit-list"))
-        return self.link(target) + (f"?{urlencode({'season': self.season})}" if asks else "")
+        needs_season = self.season and target.startswith(("/loads/", "/unit-list"))
+        return self.link(target) + (
+            f"?{urlencode({'season': self.season})}" if needs_season else ""
+        )
 
     def offer(self, ledger: Ledger, act: str, /, **fields: object) -> str | None:
-        """Return the address of an act's form; None if its guard would refuse this role now."""
+        """Return the URL of a command's form; None if the role may not submit or enter it now."""
         # Until a clerk says on whose behalf they act, only check that the command is open now.
         will_name = (
-            "on_behalf_of" not in fields and self.enters(act) and is_open(ledger, act, fields)
+            "on_behalf_of" not in fields and self.may_enter(act) and is_open(ledger, act, fields)
         )
         is_allowed = will_name or allows(ledger, self.actor, act, fields)
-        return self.form_of(act, **fields) if is_allowed else None
+        return self.form_url(act, **fields) if is_allowed else None
 
-    def form_of(self, act: str, **fields: object) -> str:
+    def form_url(self, act: str, **fields: object) -> str:
         """Return the address of an act's form in this role, with what is known of it filled in."""
         filled_fields = {name: value for name, value in fields.items() if value}
         query = urlencode(filled_fields, doseq=True)

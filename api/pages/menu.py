@@ -11,18 +11,18 @@ from typing import NamedTuple
 from starlette.requests import Request
 
 from api.sign_in.identity import Caller
-from ledger.inspection.case_files.cases import INSPECTING
+from ledger.inspection.case_files.cases import INSPECTING_ROLES
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.organising.directory import directory, season_in_words
 from ledger.questions.organising.officials import official_names
-from ledger.questions.organising.present_roles import AtWork, PresentRole, seasons_of
+from ledger.questions.organising.present_roles import PresentRole, WorkContext, seasons_of
 
-_OF_SEASON = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
+_SEASON_PATH = re.compile(r"(?:/desk/[^/]+)?/seasons/([A-Za-z0-9._-]+)(?:/|$)")
 _AWARDS = "Khen thưởng"
-_PLACES = {
+_TABS = {
     "Cần xem": (
         "/matters",
         "/signals",
@@ -42,16 +42,16 @@ NEXT_SEASON = "/seasons/{season}/next-season"
 """The page of the desk on which the season after one is opened."""
 CASES = ("Hồ sơ kiểm tra", "/cases")
 SUMMARY_CHECK = "Soát bảng tổng hợp"
-READERS = frozenset({Role.INSPECTOR, Role.FEED_CONSUMER})
+READ_ONLY_ROLES = frozenset({Role.INSPECTOR, Role.FEED_CONSUMER})
 """Roles that only read, so they have no desk."""
 
 
 class MenuLink(NamedTuple):
-    """A link of the menu; `here` says that it leads to the page it stands on."""
+    """A link of the menu; `is_current` says that the page shown belongs to its tab or desk."""
 
     name: str
     path: str
-    here: bool = False
+    is_current: bool = False
 
 
 class Menu(NamedTuple):
@@ -59,27 +59,30 @@ class Menu(NamedTuple):
 
     pages: tuple[MenuLink, ...]
     desks: tuple[MenuLink, ...]
-    who: str
-    """The first of the reader's roles."""
+    reader_label: str
+    """The reader's name from `official_names`, or else the title of their first role."""
     season: MenuLink | None
     """The season that the page is about."""
-    further: tuple[MenuLink, ...] = ()
+    extra_pages: tuple[MenuLink, ...] = ()
     """Pages that have no place in the bar; they are in the reader's own menu."""
-    shown: str | None = None
+    season_code: str | None = None
     """The code of the season to which the menu leads."""
-    names_season: bool = False
-    """Whether `shown` differs from the reader's default season, so that links must name it."""
+    must_name_season: bool = False
+    """Whether `season_code` is not the reader's default season, so that links must name it."""
 
 
-def season_asked(request: Request) -> str | None:
+def requested_season(request: Request) -> str | None:
     """Return the `season` query parameter; None if it is missing or not a known season."""
     code = request.query_params.get("season")
     seasons = directory(request.app.state.ledger).seasons if code else ()
     return code if any(entry.season == code for entry in seasons) else None
 
 
-def usual_season(ledger: Ledger, running: str | None, day: date | None) -> str | None:
-    """Return the season for a page that names none: the running one, if it had begun by `day`."""
+def default_season(ledger: Ledger, running: str | None, day: date | None) -> str | None:
+    """Return the season for a page that names none: by default the running one.
+
+    If that had not begun by `day` but others had, return the latest of those.
+    """
     if day is None:
         return running
     begun_seasons = [entry.season for entry in directory(ledger).seasons if entry.starts_on <= day]
@@ -87,7 +90,7 @@ def usual_season(ledger: Ledger, running: str | None, day: date | None) -> str |
 
 
 def menu_of(
-    request: Request, working: AtWork, own_season: str | None = None, day: date | None = None
+    request: Request, working: WorkContext, own_season: str | None = None, day: date | None = None
 ) -> Menu | None:
     """Return the menu for a request, given its reader's roles; None for people who have none.
 
@@ -98,31 +101,34 @@ def menu_of(
     if not roles:
         return None
     path: str = request.scope["path"]
-    season_match = _OF_SEASON.match(path)
-    page_season = season_match[1] if season_match else season_asked(request) or own_season
-    usual = usual_season(ledger, running, day)
+    season_match = _SEASON_PATH.match(path)
+    page_season = season_match[1] if season_match else requested_season(request) or own_season
+    usual = default_season(ledger, running, day)
     season = page_season or usual
     season_name = season_in_words(ledger, season, "Năm") if season else ""
     places, further = _pages(season, log=ledger.log is not None)
-    if season and not rules_at_hand(ledger, season).awards:
+    if season and not rules_for_wording(ledger, season).awards:
         places = [(name, path) for name, path in places if name != _AWARDS]
-    if any(role.role in INSPECTING for role in roles):
+    if any(role.role in INSPECTING_ROLES for role in roles):
         further = [CASES, *further]
-    current_place = _place_of(path[season_match.end(1) :] if season_match else path)
-    desks = {desk(role): role for role in roles if role.role not in READERS}
+    current_place = _tab_of(path[season_match.end(1) :] if season_match else path)
+    desks = {desk(role): role for role in roles if role.role not in READ_ONLY_ROLES}
     caller: Caller | None = getattr(request.state, "caller", None)
     official = official_names(ledger).get(caller.person) if caller else None
+    admin_last = sorted(desks.items(), key=lambda pair: pair[1].role is Role.ADMIN)
     return Menu(
-        tuple(MenuLink(name, href, href == path or name == current_place) for name, href in places),
-        tuple(
-            MenuLink(role.viet, board_of(role, roles, season), f"{path}/".startswith(f"{href}/"))
-            for href, role in sorted(desks.items(), key=lambda pair: pair[1].role is Role.ADMIN)
+        pages=tuple(
+            MenuLink(name, href, href == path or name == current_place) for name, href in places
         ),
-        official.name if official else roles[0].title,
-        MenuLink(season_name, f"/seasons/{page_season}") if page_season else None,
-        tuple(MenuLink(name, href) for name, href in further),
-        season,
-        season != usual,
+        desks=tuple(
+            MenuLink(role.viet, board_path(role, roles, season), f"{path}/".startswith(f"{href}/"))
+            for href, role in admin_last
+        ),
+        reader_label=official.name if official else roles[0].title,
+        season=MenuLink(season_name, f"/seasons/{page_season}") if page_season else None,
+        extra_pages=tuple(MenuLink(name, href) for name, href in further),
+        season_code=season,
+        must_name_season=season != usual,
     )
 
 
@@ -146,7 +152,7 @@ def checking_role(roles: Sequence[PresentRole]) -> PresentRole:
     return next((role for role in roles if role.role is Role.STANDING_BODY), roles[0])
 
 
-def board_of(role: PresentRole, roles: Sequence[PresentRole], season: str | None) -> str:
+def board_path(role: PresentRole, roles: Sequence[PresentRole], season: str | None) -> str:
     """Return the address of a role's board; it names the season if the role has several."""
     seasons = seasons_of(roles, role.body, role.role)
     names_season = season in seasons and len(seasons) > 1
@@ -165,7 +171,7 @@ def _pages(season: str | None, *, log: bool) -> tuple[_Links, _Links]:
     season_path = f"/seasons/{season}"
     places = [
         ("Tổng quan", season_path),
-        *((name, season_path + paths[0]) for name, paths in _PLACES.items()),
+        *((name, season_path + paths[0]) for name, paths in _TABS.items()),
     ]
     further = [
         ("Việc quá hạn", f"{season_path}/duties"),
@@ -175,6 +181,6 @@ def _pages(season: str | None, *, log: bool) -> tuple[_Links, _Links]:
     return places, [*further, checking, *of_ledger]
 
 
-def _place_of(path: str) -> str:
+def _tab_of(path: str) -> str:
     """Return the place in the bar to which a page of a season belongs; empty if it has none."""
-    return next((name for name, paths in _PLACES.items() if path.startswith(paths)), "")
+    return next((name for name, paths in _TABS.items() if path.startswith(paths)), "")

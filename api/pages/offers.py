@@ -10,21 +10,23 @@ from operator import attrgetter
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from api.pages.menu import READERS, desk
+from api.pages.menu import READ_ONLY_ROLES, desk
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.guard import allows
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import Scope
-from ledger.desk.correcting.mending import body_yet_to_object
+from ledger.desk.correcting.targets import body_yet_to_object
 from ledger.desk.forms.next_steps import event_subject
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import Topics, marks_of
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import council_of, names_now, standing_bodies
-from ledger.questions.organising.present_roles import PresentRole, at_work, leader_title
-from ledger.questions.owed.terms import Debt
+from ledger.questions.organising.present_roles import PresentRole, leader_title, work_context
+from ledger.questions.owed.debt_types import Debt
 
-THINGS = frozenset({"season", "cluster", "unit", "dispute", "meeting", "complaint", "position"})
+SUBJECT_PARAMETERS = frozenset(
+    {"season", "cluster", "unit", "dispute", "meeting", "complaint", "position"}
+)
 """Names in the addresses of pages that say which thing a page shows."""
 
 
@@ -38,16 +40,16 @@ class Offer(NamedTuple):
 
 def offers(ledger: Ledger, person: str, path_params: Mapping[str, str]) -> list[Offer]:
     """Return the acts that a person may submit about what a page shows, role by role."""
-    subject = {name: str(code) for name, code in path_params.items() if name in THINGS}
+    subject = {name: str(code) for name, code in path_params.items() if name in SUBJECT_PARAMETERS}
     key = ("offers", person, ledger.today(), *sorted(subject.items()))
-    return ledger.kept.cached_result(key, lambda: _offers(ledger, person, subject))
+    return ledger.cache.cached_result(key, lambda: _offers(ledger, person, subject))
 
 
 def desks_for(ledger: Ledger, person: str, act: str, **place: str) -> dict[str, str]:
-    """Return the URL of each desk where a person may submit a command today, by organisation."""
+    """Return, by organisation, the URL of a desk where a person may submit a command today."""
     return {
         role.body: desk(role)
-        for role in at_work(ledger, person, ledger.today()).roles
+        for role in work_context(ledger, person, ledger.today()).roles
         if allows(ledger, role.actor(person), act, place)
     }
 
@@ -64,29 +66,27 @@ def debt_forms(
     clerk = next(
         (actor for actor in roles if (actor.body, actor.role) == (office, Role.STANDING_BODY)), None
     )
-    for way in debt.ways:
+    for way in debt.ways:  # each is a command (`act`) with its prefilled values (`asked`)
         debtor = way.by or debt.debtor
         action = ACTIONS[way.act]
         fields = {"season": season, **way.asked}
         actor = next(filter(debtor.is_owed_by, roles), None)
-        says = action.says
-        says = "Trả lời Hội đồng" if way.act == "dispute.state-position" else says
-        says = names_now(ledger).within(way.label) if way.label else says
+        says = "Trả lời Hội đồng" if way.act == "dispute.state-position" else action.says
+        says = names_now(ledger).replace_codes(way.label) if way.label else says
         if not actor and clerk and debtor.code:
             actor = clerk
             if debtor.role != Role.COUNCIL or STANDING_BODY not in action.may:
-                stead = (
-                    f"{debtor.code}:{debtor.role}" if debtor.role == Role.MEMBER else debtor.code
-                )
-                says, fields["on_behalf_of"] = f"Ghi thay: {says}", stead
+                role_suffix = f":{debtor.role}" if debtor.role == Role.MEMBER else ""
+                fields["on_behalf_of"] = debtor.code + role_suffix
+                says = f"Ghi thay: {says}"
         if actor and allows(ledger, actor, way.act, {"cluster": debt.cluster, **fields}):
             yield says, f"/desk/{actor.body}:{actor.role.value}/acts/{way.act}?{urlencode(fields)}"
 
 
 def _offers(ledger: Ledger, person: str, subject: Mapping[str, str]) -> list[Offer]:
     codes = dict(subject)
-    present = at_work(ledger, person, ledger.today(), codes.get("season")).roles
-    roles = [r for r in present if r.role not in READERS]
+    present = work_context(ledger, person, ledger.today(), codes.get("season")).roles
+    roles = [role for role in present if role.role not in READ_ONLY_ROLES]
     if not codes.keys() - {"season"} or not roles:
         return []
     topic, as_head = "", False
@@ -140,7 +140,7 @@ def _field_for_topic(action: Action, topic: str) -> str:
     """Return the field of an act that can name an event of this topic; empty if it has none."""
     for name, field in action.body.model_fields.items():
         for topics in marks_of(field, Topics):
-            if all(topics.begin) and topic.startswith(topics.begin):
+            if all(topics.prefixes) and topic.startswith(topics.prefixes):
                 return name
     return ""
 

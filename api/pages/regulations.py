@@ -6,15 +6,16 @@ from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
+from api.dependencies import CurrentLedger, page_router
 from api.downloads import download
-from api.pages.rendering import Page, render
-from ledger.desk.forms.adoptions import regulations_named
+from api.pages.current_page import Page
+from api.pages.rendering import render
+from ledger.desk.forms.adoptions import regulation_labels
 from ledger.kernel.values import Code
 from ledger.questions.organising.directory import directory, names_now
-from ledger.questions.organising.regulation_change import rules_compared, wording_compared
+from ledger.questions.organising.regulation_change import compare_rules, compare_wording
+from ledger.questions.organising.regulation_takeover import offered_regulations
 from ledger.questions.organising.regulations import regulation_list, regulation_view
-from ledger.questions.organising.taking_over import offered_regulations
 from ledger.regulation_files.copies import copy_of
 
 router = page_router("/regulations")
@@ -23,7 +24,7 @@ _TRAIL = (("Quy định", "/regulations"),)
 
 
 @router.get("")
-def regulations_page(request: Request, ledger: Asked) -> Response:
+def regulations_page(request: Request, ledger: CurrentLedger) -> Response:
     """Return the regulations that the ledger knows, and the one of each season."""
     return render(
         request,
@@ -37,7 +38,7 @@ def regulations_page(request: Request, ledger: Asked) -> Response:
 
 
 @router.get("/{regulation}")
-def regulation_page(request: Request, ledger: Asked, regulation: Code) -> Response:
+def regulation_page(request: Request, ledger: CurrentLedger, regulation: Code) -> Response:
     """Return a regulation: who issued it, its summary, its worked cases and its clauses."""
     answer = regulation_view(ledger, regulation)
     title = ledger.regulations.title(regulation)
@@ -54,19 +55,19 @@ def regulation_page(request: Request, ledger: Asked, regulation: Code) -> Respon
 
 
 @router.get("/{regulation}/file")
-def regulation_file(ledger: Asked, regulation: Code) -> Response:
+def regulation_file(ledger: CurrentLedger, regulation: Code) -> Response:
     """Return the bytes that were issued; of a shipped one, a copy that an office can change."""
     rules = ledger.regulations.by_id(regulation)
     if rules.is_shipped:
         copy = f"chep-{rules.id}"
-        return file_of(copy, copy_of(rules, None, copy))
-    return file_of(rules.id, ledger.regulations.text(rules.id))
+        return regulation_download(copy, copy_of(rules, None, copy))
+    return regulation_download(rules.id, ledger.regulations.text(rules.id))
 
 
 @router.get("/{regulation}/compare")
 def comparison_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     regulation: Code,
     other: Annotated[Code | None, Query(alias="with")] = None,
 ) -> Response:
@@ -80,13 +81,13 @@ def comparison_page(
         Page("So sánh hai quy định", trail=_TRAIL),
         first=first,
         second=second,
-        others=regulations_named(ledger),
+        others=regulation_labels(ledger),
         seasons=directory(ledger).seasons,
-        subjects=rules_compared(first, second),
-        wording=wording_compared(first, second),
+        subjects=compare_rules(first, second),
+        wording=compare_wording(first, second),
     )
 
 
-def file_of(id: str, text: str) -> Response:  # noqa: A002 — the word that fits
+def regulation_download(id: str, text: str) -> Response:  # noqa: A002 — the word that fits
     """Return a regulation's file for the browser to save."""
     return download(text.encode(), "application/toml", f"{id}.toml")

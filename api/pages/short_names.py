@@ -51,6 +51,7 @@ def _shared_kind(names: Sequence[Sequence[str]]) -> int:
         word = names[0][count - 1]
         if any(name[count - 1] != word for name in names):
             break
+        # A kind ends in a lower-case word («phường»), an acronym («UBND»), or one of `_KINDS`.
         ends_kind = word.islower() or word.isupper() or (count == 1 and word in _KINDS)
         if ends_kind and all(name[count][0].isupper() and len(name[count]) > 1 for name in names):
             shared_count = count
@@ -64,6 +65,7 @@ def _shared_place(names: Sequence[Sequence[str]]) -> int:
         word = names[0][-count]
         if not word.istitle() or any(name[-count] != word for name in names):
             break
+        # Do not cut right after a word for commune, ward, province or city: it needs its name.
         if not any(name[-count - 1] in {"xã", "phường", "tỉnh", "phố"} for name in names):
             shared_count = count
     return shared_count

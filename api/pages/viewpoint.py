@@ -1,8 +1,8 @@
 """Keep the reader's season and point in time from one page to the next.
 
 A reader who looks at season 2024 as of 15/12/2024 and opens a clause must find both again in that
-page's menu. So `render` passes every finished page through `Viewpoint.kept_in`, which completes its
-links and search forms, and marks each link that leads back to the present.
+page's menu. So `render` passes every finished page through `Viewpoint.applied_to`, which completes
+its links and search forms, and marks each link that leads back to the present.
 """
 
 from collections.abc import Mapping
@@ -11,24 +11,23 @@ from html import escape, unescape
 from typing import NamedTuple
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
+from api.parameters import TIME_PARAMETERS
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
-from ledger.questions.cuts import day_written, moment
+from ledger.questions.cuts import parse_day, parse_moment
 from ledger.questions.inspecting.event_seasons import events_outside
-
-TIME_PARAMETERS = ("as_of", "valid_on")
 
 _LINK = re.compile(r'<a ((?:[^>]* )?)href="(/[^"]*)"([^>]*)>(.*?)</a>', re.DOTALL)
 _SEARCH_FORM = re.compile(r'(<form(?![^>]*method="post")[^>]*>)(.*?</form>)', re.DOTALL)
 _EVENT_LINK = re.compile(r'href="/events/(\d{1,15})[?#"]')
 _TIMELESS = re.compile(r"/(v1|static|tlog|docs)\b|/(regulations/[^/]+/file|evidence/verify\.py)$")
 _OF_THE_PRESENT = re.compile(r"/$|/(desk|summary-check|sign-in)\b|/events/\d+/correction")
-"""Matches the pages for entering data, which always work in the present."""
+"""Matches the pages that always show the present: the start page, sign-in, and data entry."""
 _OWN_SEASON = re.compile(r"/(seasons|cases)/|/overrides$")
 """Pages that know their season, or that take one only as a filter."""
-_LEAVES = ' title="Rời mốc đã chọn, về hôm nay"'
+_BACK_TO_TODAY_TITLE = ' title="Rời mốc đã chọn, về hôm nay"'
 
 
 def time_asked(query: Mapping[str, str]) -> tuple[int | datetime | None, date | None]:
@@ -38,7 +37,7 @@ def time_asked(query: Mapping[str, str]) -> tuple[int | datetime | None, date | 
     """
     as_of, valid_on = (query.get(name, "").strip() for name in TIME_PARAMETERS)
     try:
-        return moment(as_of) if as_of else None, day_written(valid_on)
+        return parse_moment(as_of) if as_of else None, parse_day(valid_on)
     except Invalid, ValueError:
         return None, None
 
@@ -61,7 +60,7 @@ class Viewpoint(NamedTuple):
     shows_later_events: bool
     """Whether the page ignores `as_of`, so that the events it links to may be unknown by then."""
 
-    def kept_in(self, ledger: Ledger, html: str) -> str:
+    def applied_to(self, ledger: Ledger, html: str) -> str:
         """Return a page whose links and search forms keep the season and the point in time."""
         if not (self.time or self.names_season):
             return html
@@ -71,10 +70,10 @@ class Viewpoint(NamedTuple):
             foreign_events = {
                 f"/events/{position}" for position in events_outside(ledger, self.season, positions)
             }
-        html = _LINK.sub(lambda link: self._link(link, foreign_events), html)
-        return _SEARCH_FORM.sub(self._form, html)
+        html = _LINK.sub(lambda link: self._completed_link(link, foreign_events), html)
+        return _SEARCH_FORM.sub(self._completed_form, html)
 
-    def _link(self, link: re.Match[str], foreign_events: set[str]) -> str:
+    def _completed_link(self, link: re.Match[str], foreign_events: set[str]) -> str:
         before, href, after, text = link.groups()
         target = urlsplit(unescape(href))
         if _TIMELESS.match(target.path):
@@ -83,8 +82,13 @@ class Viewpoint(NamedTuple):
         own_time = {name: query[name] for name in TIME_PARAMETERS if name in query}
         names_other_time = 'class="today"' in before or not own_time.items() <= self.time.items()
         params: dict[str, str] = {}
-        if self.time and not own_time and not names_other_time and self._leaves(target.path, query):
-            after += _LEAVES
+        if (
+            self.time
+            and not own_time
+            and not names_other_time
+            and self._leads_to_present(target.path, query)
+        ):
+            after += _BACK_TO_TODAY_TITLE
             text += "" if 'class="brand"' in before else " (hôm nay)"
         elif not names_other_time:
             params |= self.time
@@ -94,7 +98,7 @@ class Viewpoint(NamedTuple):
         target = target._replace(query="&".join(filter(None, (target.query, missing))))
         return f'<a {before}href="{escape(target.geturl())}"{after}>{text}</a>'
 
-    def _leaves(self, path: str, query: Mapping[str, str]) -> bool:
+    def _leads_to_present(self, path: str, query: Mapping[str, str]) -> bool:
         """Return whether a link that names no point in time leads to the present."""
         season = path.split("/")[2] if path.startswith("/seasons/") else query.get("season")
         if season and season != self.season:  # it may not have existed by then
@@ -109,7 +113,7 @@ class Viewpoint(NamedTuple):
             {"season": self.season} if self.season and self.names_season and not has_its_own else {}
         )
 
-    def _form(self, form: re.Match[str]) -> str:
+    def _completed_form(self, form: re.Match[str]) -> str:
         tag, fields = form.groups()
         action = tag.partition('action="')[2].partition('"')[0]
         if _OF_THE_PRESENT.match(action):

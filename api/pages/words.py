@@ -1,4 +1,7 @@
-"""Names of the codes that templates show, each from the list that declares the codes."""
+"""Wording for page templates: the display names of codes, and sentences adapted for readers.
+
+Each name comes from the list that declares the codes. A "head" is the unit that leads a cluster.
+"""
 
 from typing import Final
 
@@ -17,15 +20,15 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import EventTold
-from ledger.questions.awarding.award_register import AWARD_STATUSES
+from ledger.questions.awarding.award_views import AWARD_STATUSES
 from ledger.questions.awarding.award_words import AWARDS
 from ledger.questions.awarding.eligibility import fits_lowered, verdict_tone, verdict_words
 from ledger.questions.inspecting.proof import proof_line
-from ledger.questions.plain_words import as_nominated, is_clusters_choice
+from ledger.questions.plain_words import is_clusters_choice, nomination_sentence
 from ledger.questions.scoring.reprimand_states import TURNS
 from ledger.rulebook.eligibility import EFFECTS, effects_under
 from ledger.rulebook.regulation import PARTY_LEVELS
-from ledger.rulebook.steps import first_points, layer_names, layers_under
+from ledger.rulebook.steps import first_points_label, layer_names, layers_under
 
 __all__ = [
     "AWARDS",
@@ -37,7 +40,7 @@ __all__ = [
     "SCORERS",
     "TURNS",
     "effects_under",
-    "first_points",
+    "first_points_label",
     "fits_lowered",
     "gist",
     "layer_names",
@@ -62,12 +65,12 @@ def is_own_decision(event: EventTold) -> bool:
 
 
 def attributed_sentence(event: EventTold) -> str:
-    """Return an event's sentence, without naming the head for what others did."""
+    """Return an event's sentence, with its real author's title where it says "cluster head"."""
     if event.topic in {SelfScoreMissing.topic, ScorecardReturned.topic, ExplanationAnswered.topic}:
-        author = event.author  # `for_officials` chooses between a head's two titles
+        author = event.author  # `reword_for_officials` chooses between a head's two titles
         title = author.role_name if author.role == "STANDING_BODY" else "Cụm, khối trưởng"
         return event.says.replace("Cụm trưởng", title, 1)
-    return as_nominated(event)
+    return nomination_sentence(event)
 
 
 def without_unit_code(text: str) -> str:

@@ -21,16 +21,24 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Acting, Asked, IdempotencyKey, IfMatch, acting_in, etag, ledger_of
-from api.bodies import PartlyReadError, Route
+from api.bodies import PartlyReadError, StrictBodyRoute
 from api.contract import errors
-from api.heavy_work import only_waiting
+from api.dependencies import (
+    CurrentActor,
+    CurrentLedger,
+    IdempotencyKey,
+    IfMatch,
+    actor_from_header,
+    etag,
+    ledger_of,
+)
+from api.heavy_work import waiting_thread
 from api.problems import NotServed
 from api.samples import samples_of
 from ledger.acts.act import ACTIONS, Action
-from ledger.acts.partly_read import refused_besides
+from ledger.acts.partial_validation import further_errors
 from ledger.acts.submitting import put
-from ledger.desk.signing.papers import with_outdated
+from ledger.desk.signing.papers import with_outdated_notices
 from ledger.journal.journal import Receipt
 from ledger.kernel.bilingual import english_of
 from ledger.kernel.events import AnyRecorded
@@ -79,7 +87,7 @@ class Recorded(Value):
     """The last event's inclusion proof (C2SP tlog-proof), if `wait` was set and it is witnessed."""
 
 
-class ActRoute(Route):
+class ActRoute(StrictBodyRoute):
     """A command's route, which reports malformed fields and broken business rules together."""
 
     def get_route_handler(self) -> Callable[[Request], Coroutine[Any, Any, Response]]:
@@ -107,11 +115,11 @@ def _rule_violations(request: Request, name: str, partly: PartlyReadError) -> li
     Return the violations of the command `name` in FastAPI's validation error format. The list is
     empty if the request has no identified author.
     """
-    if (actor := acting_in(request)) is None:
+    if (actor := actor_from_header(request)) is None:
         return []
     unread = [d["loc"][1:] for d in partly.errors()]
     path = request.path_params
-    refusal = refused_besides(ledger_of(request), name, path, partly.body, unread, by=actor)
+    refusal = further_errors(ledger_of(request), name, path, partly.body, unread, by=actor)
     return [
         {"type": "invalid", "loc": ("body", *fault.path), "msg": fault.says, "fault": fault}
         for fault in (refusal.errors if refusal else ())
@@ -168,17 +176,17 @@ def _endpoint(action: Action) -> Callable[..., Recorded]:
     """
 
     def endpoint(
-        ledger: Asked,
+        ledger: CurrentLedger,
         request: Request,
         response: Response,
-        by: Acting,
+        by: CurrentActor,
         idempotency_key: IdempotencyKey,
         wait: Wait = None,
         **arguments: Any,  # noqa: ANN401 — the types come from the command's signature
     ) -> Recorded:
         body, version = arguments.pop("sent"), arguments.pop("if_match", None)
         path = {name: str(value) for name, value in arguments.items()}
-        receipt = _put(
+        receipt = _run_command(
             lambda: put(
                 ledger,
                 action.name,
@@ -189,10 +197,10 @@ def _endpoint(action: Action) -> Callable[..., Recorded]:
                 version=version,
             )
         )
-        receipt = with_outdated(ledger, body, receipt)
+        receipt = with_outdated_notices(ledger, body, receipt)
         if receipt.again or not receipt.events:
             response.status_code = 200
-        answer = recorded(receipt, ledger.journal.head()[0] if not receipt.events else 0)
+        answer = response_of_receipt(receipt, ledger.journal.head()[0] if not receipt.events else 0)
         if wait is not None:
             answer = _with_awaited_proof(request, ledger, answer)
         response.headers["Ledger-Position"] = str(answer.position)
@@ -201,33 +209,27 @@ def _endpoint(action: Action) -> Callable[..., Recorded]:
             response.headers["Location"] = f"/v1/events/{answer.position}"
         return answer
 
-    parameters = [
-        param
-        for param in inspect.signature(endpoint).parameters.values()
-        if param.kind is not param.VAR_KEYWORD
-    ]
-    extra_types: dict[str, Any] = {n: Annotated[action.hints[n], Path()] for n in action.parameters}
-    extra_types["sent"] = action.body
-    if action.stream is not None:
-        extra_types["if_match"] = IfMatch
-    endpoint.__signature__ = inspect.Signature(  # type: ignore[attr-defined]
-        [
-            *parameters,
-            *(
-                inspect.Parameter(
-                    name,
-                    inspect.Parameter.KEYWORD_ONLY,
-                    annotation=kind,
-                    default=None if name == "if_match" else inspect.Parameter.empty,
-                )
-                for name, kind in extra_types.items()
-            ),
-        ]
-    )
+    signature = _signature_for(action, inspect.signature(endpoint))
+    endpoint.__signature__ = signature  # type: ignore[attr-defined]
     return endpoint
 
 
-def recorded(receipt: Receipt, head: int) -> Recorded:
+def _signature_for(action: Action, generic: inspect.Signature) -> inspect.Signature:
+    """Replace `**arguments` with a command's path parameters, body (`sent`) and If-Match header."""
+    parameters = [
+        param for param in generic.parameters.values() if param.kind is not param.VAR_KEYWORD
+    ]
+    keyword = inspect.Parameter.KEYWORD_ONLY
+    for name in action.parameters:
+        in_path: Any = Annotated[action.hints[name], Path()]
+        parameters.append(inspect.Parameter(name, keyword, annotation=in_path))
+    parameters.append(inspect.Parameter("sent", keyword, annotation=action.body))
+    if action.stream is not None:
+        parameters.append(inspect.Parameter("if_match", keyword, annotation=IfMatch, default=None))
+    return inspect.Signature(parameters)
+
+
+def response_of_receipt(receipt: Receipt, head: int) -> Recorded:
     """Convert a command's receipt into the API response that lists the recorded events.
 
     `head` is the journal's last position, which is reported if the command recorded no events.
@@ -260,7 +262,7 @@ def _with_awaited_proof(request: Request, ledger: Ledger, answer: Recorded) -> R
     disconnects, to free one of the limited waiting slots.
     """
     has_left = partial(from_thread.run, request.is_disconnected)
-    with only_waiting() as may_wait:
+    with waiting_thread() as may_wait:
         seconds = WAIT_SECONDS if may_wait else 0
         with suppress(PromisesBroken):  # the next command fails on this, and explains the fix
             ledger.journal.wait_promised(answer.position, seconds)
@@ -272,7 +274,7 @@ def _with_awaited_proof(request: Request, ledger: Ledger, answer: Recorded) -> R
     return answer.model_copy(update={"proof": proof, "tlog_proof": proof_text})
 
 
-def _put(act: Callable[[], Receipt]) -> Receipt:
+def _run_command(act: Callable[[], Receipt]) -> Receipt:
     """Run a command, and raise `Invalid` if Pydantic rejects an event that the command builds."""
     try:
         return act()

@@ -12,8 +12,8 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, with_position_header
-from api.contract import READ, errors, headers
+from api.contract import QUERY_ERRORS, errors, headers
+from api.dependencies import CurrentLedger, RequestedCut, api_router, with_position_header
 from api.routes.units import Cluster, Season, Unit
 from ledger.acts.policy import may_read
 from ledger.aggregates.calendar_feed import SECRET_LENGTH
@@ -28,7 +28,7 @@ from ledger.questions.working_year.ics_feed import (
     MEDIA_TYPE,
     ics,
     last_modified,
-    ledger_mark,
+    ledger_fingerprint,
     subscriber,
 )
 
@@ -56,10 +56,10 @@ _Overriding = Annotated[OverrideFilter, Depends(_override_filter)]
     "/clusters/{cluster}/calendar",
     operation_id="calendar",
     summary="Lịch nghĩa vụ của cụm, khối trong năm",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def calendar(
-    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, cluster: Cluster, cut: RequestedCut
 ) -> Calendar:
     """Return every duty of the year: its due date and state, who has it, and how it was met."""
     answer = calendars.calendar(ledger, season, cluster, **cut._asdict())
@@ -70,10 +70,10 @@ def calendar(
     "/clusters/{cluster}/findings",
     operation_id="findings_of_cluster",
     summary="Những việc chưa đúng quy định của cụm, khối",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def of_cluster(
-    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, cluster: Cluster, cut: RequestedCut
 ) -> Findings:
     """Return what was not done as the guidance asks, since when, and whether it is mended."""
     answer = calendars.findings_of_cluster(ledger, season, cluster, **cut._asdict())
@@ -84,10 +84,10 @@ def of_cluster(
     "/units/{unit}/findings",
     operation_id="findings_of_unit",
     summary="Những việc chưa đúng quy định về một đơn vị",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def of_unit(
-    ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, unit: Unit, cut: RequestedCut
 ) -> Findings:
     """Return the findings that concern a unit."""
     answer = calendars.findings_of_unit(ledger, season, unit, **cut._asdict())
@@ -98,9 +98,11 @@ def of_unit(
     "/findings",
     operation_id="findings_of_season",
     summary="Những việc chưa đúng quy định trong cả năm thi đua",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
-def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> Findings:
+def of_season(
+    ledger: CurrentLedger, response: Response, season: Season, cut: RequestedCut
+) -> Findings:
     """Return the findings of every cluster of a season."""
     answer = calendars.findings_of_season(ledger, season, **cut._asdict())
     return with_position_header(response, answer)
@@ -110,13 +112,13 @@ def of_season(ledger: Asked, response: Response, season: Season, cut: AskedFor) 
     "/signals",
     operation_id="signals",
     summary="Những dấu hiệu nên kiểm tra trong năm thi đua, quan trọng nhất xếp trước",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def signals_of_season(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
-    cut: AskedFor,
+    cut: RequestedCut,
     cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
 ) -> SignalsView:
     """Return where an inspector should look. A signal is an observation, and proves nothing."""
@@ -127,13 +129,13 @@ def signals_of_season(
     "/outcomes",
     operation_id="outcome_changes",
     summary="Ai được, ai mất khen thưởng, xếp loại trong năm thi đua, do việc nào",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def outcomes_of_season(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
-    cut: AskedFor,
+    cut: RequestedCut,
     cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
 ) -> OutcomeChanges:
     """Return the units whose outcome differs from an earlier one, and the acts that did it."""
@@ -143,10 +145,17 @@ def outcomes_of_season(
 
 
 @router.get(
-    "/overrides", operation_id="overrides", summary="Những lần ghi đè trong năm", responses=READ
+    "/overrides",
+    operation_id="overrides",
+    summary="Những lần ghi đè trong năm",
+    responses=QUERY_ERRORS,
 )
 def overrides_of_season(
-    ledger: Asked, response: Response, season: Season, cut: AskedFor, wanted: _Overriding
+    ledger: CurrentLedger,
+    response: Response,
+    season: Season,
+    cut: RequestedCut,
+    wanted: _Overriding,
 ) -> OverridesView:
     """Return who went over whose act, from what to what, and what that changed."""
     return with_position_header(
@@ -155,10 +164,13 @@ def overrides_of_season(
 
 
 @overrides_router.get(
-    "/overrides", operation_id="all_overrides", summary="Những lần ghi đè mọi năm", responses=READ
+    "/overrides",
+    operation_id="all_overrides",
+    summary="Những lần ghi đè mọi năm",
+    responses=QUERY_ERRORS,
 )
 def all_overrides(
-    ledger: Asked, response: Response, cut: AskedFor, wanted: _Overriding
+    ledger: CurrentLedger, response: Response, cut: RequestedCut, wanted: _Overriding
 ) -> OverridesView:
     """Return the overrides of all seasons."""
     return with_position_header(response, overrides(ledger, wanted, **cut._asdict()))
@@ -180,7 +192,7 @@ def all_overrides(
     },
 )
 def feed(
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Season,
     cluster: Cluster,
     secret: Annotated[
@@ -201,7 +213,7 @@ def feed(
     if person is None or not may_read(ledger, person, ledger.today()):
         raise Unknown("không có lịch nào ở địa chỉ này")
     answer = calendars.subscription_calendar(ledger, season, cluster)
-    body = ics(answer, ledger_mark(ledger), ledger.regulations.by_id(answer.regulation))
+    body = ics(answer, ledger_fingerprint(ledger), ledger.regulations.by_id(answer.regulation))
     return Response(
         body,
         headers={

@@ -5,8 +5,8 @@ from typing import Annotated
 from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, with_position_header
-from api.contract import READ
+from api.contract import QUERY_ERRORS
+from api.dependencies import CurrentLedger, RequestedCut, api_router, with_position_header
 from api.routes.units import Season
 from ledger.kernel.values import Code
 from ledger.questions.disagreements import complaint as complaints
@@ -21,10 +21,14 @@ Complaint = Annotated[Code, Path(description="Mã khiếu nại.", examples=["KN
     "/complaints/{complaint}",
     operation_id="complaint",
     summary="Khiếu nại và các thời hạn của nó",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def complaint(
-    ledger: Asked, response: Response, season: Season, complaint: Complaint, cut: AskedFor
+    ledger: CurrentLedger,
+    response: Response,
+    season: Season,
+    complaint: Complaint,
+    cut: RequestedCut,
 ) -> ComplaintTold:
     """Return a complaint with its deadlines as of the day asked for, or today."""
     answer = complaints.complaint(ledger, season, complaint, **cut._asdict())

@@ -5,8 +5,8 @@ from typing import Annotated
 from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, with_position_header
-from api.contract import READ
+from api.contract import QUERY_ERRORS
+from api.dependencies import CurrentLedger, RequestedCut, api_router, with_position_header
 from api.routes.units import Season
 from ledger.kernel.values import Code, Points
 from ledger.questions.disagreements import dispute as disputes
@@ -24,13 +24,13 @@ Dispute = Annotated[Code, Path(description="Mã ý kiến khác nhau.", examples
     "/disputes",
     operation_id="disputes",
     summary="Các ý kiến khác nhau của năm thi đua: việc nào chờ, chờ ai, từ ngày nào",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def disputes_(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
-    cut: AskedFor,
+    cut: RequestedCut,
     state: Annotated[StateAsked | None, Query(description="Đang chờ hay đã xong.")] = None,
     turn: Annotated[TurnAsked | None, Query(description="Đến lượt ai.")] = None,
     cluster: Annotated[Code | None, Query(description="Mã cụm, khối.")] = None,
@@ -46,10 +46,10 @@ def disputes_(
     "/disputes/{dispute}",
     operation_id="dispute",
     summary="Ý kiến khác nhau qua từng vòng",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def dispute(
-    ledger: Asked, response: Response, season: Season, dispute: Dispute, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, dispute: Dispute, cut: RequestedCut
 ) -> DisputeTold:
     """Return a dispute with the history of all its rounds."""
     answer = disputes.dispute(ledger, season, dispute, **cut._asdict())
@@ -60,14 +60,14 @@ def dispute(
     "/disputes/{dispute}/hearing",
     operation_id="hearing",
     summary="Phiếu xét: hai bên, vụ tương tự, hệ quả của từng mức điểm, biểu quyết",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def hearing(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
     dispute: Dispute,
-    cut: AskedFor,
+    cut: RequestedCut,
     points: Annotated[Points | None, Query(description="Thử thêm một mức điểm.")] = None,
 ) -> HearingSheet:
     """Return the briefing that the council needs to decide a dispute.
@@ -83,14 +83,14 @@ def hearing(
     "/disputes/{dispute}/hearing-file",
     operation_id="hearing-file",
     summary="Hồ sơ giải quyết ý kiến khác nhau",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def hearing_file(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
     dispute: Dispute,
-    cut: AskedFor,
+    cut: RequestedCut,
     round: Annotated[int | None, Query(ge=1, le=10_000, description="Vòng nào.")] = None,  # noqa: A002
 ) -> HearingFileTold:
     """Return the case file that was frozen when the dispute was escalated to the council.

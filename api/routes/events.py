@@ -11,10 +11,18 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect, Request
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, QueryCut, Sees, link_next, reader, with_position_header
-from api.bodies import Route
-from api.contract import NEXT, READ, errors, headers
-from api.heavy_work import FOLLOWING, STOPPING, following
+from api.bodies import StrictBodyRoute
+from api.contract import NEXT_PAGE_DESCRIPTION, QUERY_ERRORS, errors, headers
+from api.dependencies import (
+    CurrentLedger,
+    CurrentSeer,
+    QueryCut,
+    RequestedCut,
+    link_next,
+    require_reader,
+    with_position_header,
+)
+from api.heavy_work import FOLLOWING, STOPPING, long_poll_slot
 from api.routes.acts import WAIT_SECONDS
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.notifications import POLL_SECONDS
@@ -24,11 +32,13 @@ from ledger.questions.inspecting import history as histories
 from ledger.questions.inspecting.event_filter import EVERY_EVENT, EventFilter
 from ledger.questions.inspecting.history import PAGE_MAX, EventPage, EventWhole
 from ledger.questions.inspecting.topic_schemas import TopicList, topic_list, topic_schema
-from ledger.questions.organising.persons import NOBODY, Seer
+from ledger.questions.organising.persons import NOBODY, NameAccess
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import Supposition, what_if
 
-router = APIRouter(prefix="/v1", dependencies=[Depends(reader)], route_class=Route)
+router = APIRouter(
+    prefix="/v1", dependencies=[Depends(require_reader)], route_class=StrictBodyRoute
+)
 
 _Names = list[Annotated[str, Field(pattern=r"^[A-Za-z0-9._/+-]{1,300}$")]] | None
 _CARD = Scorecard.stream_id("2024", "PA")
@@ -36,7 +46,7 @@ _CARDS = Scorecard.stream_prefix("2024")
 _FILTERS_MOST = 100
 _RETRY_SECONDS = 5
 _HEADERS = {
-    "Link": NEXT,
+    "Link": NEXT_PAGE_DESCRIPTION,
     "Ledger-Resume": "mã đọc tiếp, để gửi lại trong resume",
     "Retry-After": "có khi đã quá nhiều người đang chờ; hỏi lại sau chừng ấy giây",
 }
@@ -70,14 +80,14 @@ async def _filter(
     operation_id="events",
     summary="Các sự kiện theo thứ tự ghi",
     tags=["questions"],
-    responses={200: {"headers": headers(**_HEADERS)}, **READ, **errors(409)},
+    responses={200: {"headers": headers(**_HEADERS)}, **QUERY_ERRORS, **errors(409)},
 )
 async def awaited_events(  # noqa: PLR0913 — each is a parameter of the address
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
-    cut: AskedFor,
-    to: Sees,
+    cut: RequestedCut,
+    to: CurrentSeer,
     only: Annotated[EventFilter, Depends(_filter)],
     *,
     after: Annotated[int, Query(ge=0, le=LAST_POSITION, description="Sau vị trí này.")] = 0,
@@ -108,7 +118,7 @@ async def awaited_events(  # noqa: PLR0913 — each is a parameter of the addres
     if not wait or cut.as_of is not None:  # nothing is added to the past
         return await run_in_threadpool(ask, after=after, resume=resume)
     until = monotonic() + wait
-    with following() as may_wait:
+    with long_poll_slot() as may_wait:
         while True:
             async with FOLLOWING.turn():
                 page = await run_in_threadpool(ask, after=after, resume=resume)
@@ -135,7 +145,7 @@ async def _wait_for_new_head(request: Request, ledger: Ledger, head: int, until:
                 pass
             raise ClientDisconnect
         async with FOLLOWING.turn():
-            if await run_in_threadpool(ledger.kept.head_since, tick) != head:
+            if await run_in_threadpool(ledger.cache.head_since, tick) != head:
                 return True
     return False
 
@@ -150,9 +160,9 @@ def events(  # noqa: PLR0913 — as the route
     only: EventFilter = EVERY_EVENT,
     resume: str | None = None,
     facts: bool = False,
-    to: Seer = NOBODY,
+    to: NameAccess = NOBODY,
 ) -> EventPage:
-    """Return a page of events as it is now, and put its headers on the response."""
+    """Return a page of events without waiting for new ones, and set the response's headers."""
     answer = histories.events(
         ledger, after=after, limit=limit, resume=resume, facts=facts, to=to,
         **only._asdict(), **cut._asdict(),
@@ -183,7 +193,7 @@ def topics() -> TopicList:
     operation_id="topic_schema",
     summary="Lược đồ JSON của các dữ kiện của một loại sự kiện",
     tags=["questions"],
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def schema_of_topic(
     topic: Annotated[
@@ -199,14 +209,14 @@ def schema_of_topic(
     operation_id="event",
     summary="Một sự kiện với mọi dữ kiện",
     tags=["questions"],
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def event(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     position: Annotated[int, Path(ge=1, le=LAST_POSITION)],
-    cut: AskedFor,
-    to: Sees,
+    cut: RequestedCut,
+    to: CurrentSeer,
 ) -> EventWhole:
     """Return one event whole, with a person's name for those who may see it."""
     answer = histories.event(ledger, position, **cut._asdict(), to=to)
@@ -220,7 +230,7 @@ def event(
     tags=["questions"],
     responses=errors(403, 404, 413, 415, 422),
 )
-def supposed(ledger: Asked, response: Response, body: Scenario) -> Supposition:
+def supposed(ledger: CurrentLedger, response: Response, body: Scenario) -> Supposition:
     """Return score, eligibility and standings before and after. Nothing is recorded."""
     answer = what_if(ledger, body)
     return with_position_header(response, answer)

@@ -1,13 +1,17 @@
-"""The route to download an evidence bundle; an act creates it (`api.routes.acts`)."""
+"""The route to download an evidence bundle, a ZIP file that can be verified offline.
+
+A command creates the bundle (`api.routes.acts`), and its event's position identifies it. Only the
+season's council, its secretariat and inspectors may download it.
+"""
 
 from typing import Annotated
 
 from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, api_router
-from api.bodies import Route
+from api.bodies import StrictBodyRoute
 from api.contract import errors
+from api.dependencies import CurrentLedger, CurrentSeer, api_router
 from api.routes.log import read_log
 from ledger.audit.evidence.bundle import bundle, council_of
 from ledger.kernel.refusals import NotAllowed
@@ -15,7 +19,7 @@ from ledger.kernel.values import LAST_POSITION
 
 ZIP = "application/zip"
 
-router = api_router("/v1/evidence-bundles", "evidence-bundle", Route)
+router = api_router("/v1/evidence-bundles", "evidence-bundle", StrictBodyRoute)
 
 
 @router.get(
@@ -32,8 +36,8 @@ router = api_router("/v1/evidence-bundles", "evidence-bundle", Route)
     },
 )
 def fetched(
-    ledger: Asked,
-    sees: Sees,
+    ledger: CurrentLedger,
+    sees: CurrentSeer,
     position: Annotated[int, Path(ge=1, le=LAST_POSITION, description="Sự kiện lập gói.")],
 ) -> Response:
     """Return the bundle made by the event at a position, once a published checkpoint covers it."""

@@ -13,10 +13,10 @@ from starlette.datastructures import QueryParams
 from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
 
-from api.asking import Asked, AsOf, api_router, link_next, with_position_header
-from api.contract import NEXT, errors, headers
+from api.contract import NEXT_PAGE_DESCRIPTION, errors, headers
+from api.dependencies import AsOf, CurrentLedger, api_router, link_next, with_position_header
 from api.downloads import dated_name
-from api.parameters import not_taken
+from api.parameters import parameters_refusal
 from api.problems import NotServed, field_problem
 from ledger.exports.reporting.feed_descriptions import (
     FeedList,
@@ -25,10 +25,10 @@ from ledger.exports.reporting.feed_descriptions import (
     row_schema_name,
 )
 from ledger.exports.reporting.feed_requests import (
-    FOLLOWING,
+    PAGING_PARAMETERS,
     SERVED,
     FeedRequest,
-    decimals_of,
+    decimal_columns,
     read_page,
     read_whole,
     resume_after,
@@ -37,8 +37,8 @@ from ledger.kernel.refusals import Fault
 from ledger.kernel.values import LAST_POSITION, Code
 from ledger.ledger import Ledger
 from ledger.questions.cuts import IsoDay
-from ledger.questions.reporting.feed_files import FeedFormat, kept_file, text_of
-from ledger.questions.reporting.feeds import BY_DAY, LIMIT, LIMIT_MAX, FeedPage
+from ledger.questions.reporting.feed_files import FeedFormat, serialise_rows, spool_to_file
+from ledger.questions.reporting.feeds import FEEDS_WITH_VALID_ON, LIMIT, LIMIT_MAX, FeedPage
 
 router = api_router("/v1/feeds", "feeds")
 
@@ -49,7 +49,7 @@ FORMS = (JSON, LINES, CSV)
 """The supported media types; the first is the default."""
 RESUME = "Ledger-Resume"
 _HEADERS = {
-    "Link": NEXT,
+    "Link": NEXT_PAGE_DESCRIPTION,
     RESUME: "mã đọc tiếp, để gửi lại trong resume; không có khi hỏi với valid_on, và ở luồng "
     "findings, overrides, results, quotas",
 }
@@ -88,7 +88,7 @@ def feeds() -> FeedList:
     summary="Khóa và kiểu các cột của mọi luồng",
     responses=errors(403),
 )
-def schemas(_ledger: Asked) -> dict[str, Any]:
+def schemas(_ledger: CurrentLedger) -> dict[str, Any]:
     """Return a Data Package with each feed's Table Schema; `incremental` feeds accept `resume`."""
     return data_package()
 
@@ -113,7 +113,7 @@ def schemas(_ledger: Asked) -> dict[str, Any]:
     },
 )
 def rows(  # noqa: PLR0913 — each is a parameter of the address
-    ledger: Asked,
+    ledger: CurrentLedger,
     feed: FeedName,
     accept: Annotated[str, Header(include_in_schema=False)] = "*/*",
     format: Annotated[  # noqa: A002 — the name in the address
@@ -152,7 +152,8 @@ def rows(  # noqa: PLR0913 — each is a parameter of the address
         IsoDay | None,
         Query(
             description="Toàn bộ các dòng như lúc hết ngày này, ở luồng findings, overrides, "
-            f"results, {', '.join(sorted(BY_DAY))}. Không dùng cùng {', '.join(FOLLOWING)}."
+            f"results, {', '.join(sorted(FEEDS_WITH_VALID_ON))}. Không dùng cùng "
+            f"{', '.join(PAGING_PARAMETERS)}."
         ),
     ] = None,
     live: Annotated[
@@ -214,7 +215,7 @@ def _check_parameters(query: QueryParams, feed_request: FeedRequest) -> None:
     if feed_request.after is None and "after" in unused_names:
         unused_names.remove("after")
     if unused_names:
-        raise not_taken(f"luồng {feed_request.name}", unused_names, (), accepted_names)
+        raise parameters_refusal(f"luồng {feed_request.name}", unused_names, (), accepted_names)
 
 
 def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
@@ -225,7 +226,7 @@ def _form(named: Format | None, accept: str, *, comma: bool) -> FeedFormat:
     if not comma:
         return _FORMS_ASKED[named] if named else FeedFormat(preferred_media_type(accept))
     expect_csv(named)
-    return FeedFormat(CSV, comma=True)
+    return FeedFormat(CSV, has_decimal_comma=True)
 
 
 def expect_csv(format_name: str | None) -> None:
@@ -246,10 +247,12 @@ def _whole_feed(
     of a truncated file, the length is known, and a slow client holds no database connection.
     """
     with read_whole(ledger, feed_request) as snapshot:
-        file = kept_file(
-            text_of(form, snapshot.columns, snapshot.rows, decimals_of(feed_request.name))
+        file = spool_to_file(
+            serialise_rows(
+                form, snapshot.columns, snapshot.rows, decimal_columns(feed_request.name)
+            )
         )
-    position = snapshot.at.position
+    position = snapshot.as_of.position
     try:
         token = resume_after(ledger, feed_request, position)
     except BaseException:
@@ -288,24 +291,24 @@ def preferred_media_type(accept: str) -> str:
     >>> preferred_media_type("text/csv;q=0.9, application/*;q=0.5"), preferred_media_type("*/*")
     ('text/csv', 'application/json')
     """
-    qualities = [_quality_of(form, accept.strip() or "*/*") for form in FORMS]
-    best = max(range(len(FORMS)), key=lambda n: (qualities[n], -n))
+    qualities = {form: _quality_of(form, accept.strip() or "*/*") for form in FORMS}
+    best = max(FORMS, key=lambda form: qualities[form])  # the first of equals
     if qualities[best] <= 0:
         raise NotServed(406, f"các dạng có được: {', '.join(FORMS)}")
-    return FORMS[best]
+    return best
 
 
 def _quality_of(form: str, accept: str) -> float:
     """Return a media type's q-value (0 to 1) in an Accept header; the most specific range wins."""
-    best = (-1, 0.0)
+    best_exactness, quality = -1, 0.0
     for media_range in accept.split(","):
         kind, *parameters = (part.strip() for part in media_range.lower().split(";"))
         kind = LINES if kind == OLDER_LINES else kind
         ranges = ("*/*", form.partition("/")[0] + "/*", form)
         exactness = ranges.index(kind) if kind in ranges else -1
-        if exactness > best[0]:
-            best = (exactness, _quality(parameters))
-    return best[1] if best[0] >= 0 else 0.0
+        if exactness > best_exactness:
+            best_exactness, quality = exactness, _quality(parameters)
+    return quality
 
 
 def _quality(parameters: list[str]) -> float:
@@ -322,7 +325,9 @@ def _quality(parameters: list[str]) -> float:
 def _page_text(form: FeedFormat, page: FeedPage) -> str:
     if form.media_type == JSON:
         return page.model_dump_json()
-    return "".join(text_of(form, SERVED[page.feed].columns, page.rows, decimals_of(page.feed)))
+    return "".join(
+        serialise_rows(form, SERVED[page.feed].columns, page.rows, decimal_columns(page.feed))
+    )
 
 
 MEDIA = {JSON: JSON, LINES: f"{LINES}; charset=utf-8", CSV: f"{CSV}; charset=utf-8; header=present"}

@@ -6,12 +6,12 @@ from fastapi import Depends, Path
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Acting, Asked, By, IdempotencyKey, api_router
-from api.bodies import content, expect_type
+from api.bodies import expect_type, read_body
 from api.contract import errors, headers
+from api.dependencies import By, CurrentActor, CurrentLedger, IdempotencyKey, api_router
 from api.problems import NotServed
-from ledger.acts.policy import acts_as
-from ledger.desk.drafts.paper_files import FILE_BYTES, KINDS, ZIP, is_of_kind
+from ledger.acts.policy import holds_writing_role
+from ledger.desk.drafts.paper_files import FILE_BYTES, FILE_KINDS, ZIP, is_of_kind
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import Value
 from ledger.questions.inspecting.signatures import SignaturesView, file_signatures
@@ -35,20 +35,20 @@ class FileKept(Value):
     again: bool
 
 
-def _readable(
-    ledger: Asked, caller: By, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]
+def _readable_file(
+    ledger: CurrentLedger, caller: By, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]
 ) -> str:
     expect_not_withheld(ledger, sha256, caller.person)
     return sha256
 
 
-ReadableFile = Annotated[str, Depends(_readable)]
+ReadableFile = Annotated[str, Depends(_readable_file)]
 """A path parameter with a file's SHA-256. Gives 403 if an erasure withholds the file."""
 
 
-async def _paper(request: Request) -> tuple[str, bytes]:
-    kind = expect_type(request, {*KINDS, _ANY_KIND})
-    body = await content(request, FILE_BYTES)
+async def _uploaded_file(request: Request) -> tuple[str, bytes]:
+    kind = expect_type(request, {*FILE_KINDS, _ANY_KIND})
+    body = await read_body(request, FILE_BYTES)
     if not body:
         raise NotServed(422, "tệp rỗng")
     if kind == _ANY_KIND:
@@ -59,17 +59,19 @@ async def _paper(request: Request) -> tuple[str, bytes]:
 
 
 def _kind_of(body: bytes) -> str:
-    """Detect a file's media type from its content. Raises NotServed (415) if not in `KINDS`."""
+    """Detect a file's media type from its content. Raises NotServed (415) if not accepted."""
     last = max(_MAIN_PARTS, key=body.rfind)  # a zip file's own names come after what it embeds
     zip_ending = _MAIN_PARTS[last] if last in body else None
-    for kind, (ending, begins) in KINDS.items():
+    for kind, (ending, begins) in FILE_KINDS.items():
         if (
             _MARKS.get(ending, b"") in body
             and is_of_kind(body, kind)
             and (begins != ZIP or ending == zip_ending)
         ):
             return kind
-    raise NotServed(415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in KINDS.values())}")
+    raise NotServed(
+        415, f"chỉ nhận các loại tệp: {', '.join(end for end, _ in FILE_KINDS.values())}"
+    )
 
 
 @router.post(
@@ -86,24 +88,24 @@ def _kind_of(body: bytes) -> str:
             "required": True,
             "content": {
                 kind: {"schema": {"type": "string", "format": "binary", "minLength": 1}}
-                for kind in (*KINDS, _ANY_KIND)
+                for kind in (*FILE_KINDS, _ANY_KIND)
             },
         }
     },
 )
 def keep(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
-    by: Acting,
+    by: CurrentActor,
     idempotency_key: IdempotencyKey,
-    paper: Annotated[tuple[str, bytes], Depends(_paper)],
+    paper: Annotated[tuple[str, bytes], Depends(_uploaded_file)],
 ) -> FileKept:
     """Store a file. Its address is the hash of its content, so the same file is stored once.
 
     The same key with other content is refused, as it is with acts. If the file is sent as
     `application/octet-stream`, its content decides its type, and `media_type` says which.
     """
-    if not acts_as(ledger, by, ledger.today()):
+    if not holds_writing_role(ledger, by, ledger.today()):
         raise NotAllowed(f"người này không giữ vai trò {by.role.viet} của {by.body}")
     media_type, body = paper
     stored_file = ledger.keep_file(body, media_type, by=by, command=idempotency_key)
@@ -120,19 +122,21 @@ def keep(
     responses={
         200: {
             "headers": headers(ETag="dấu SHA-256 của tệp, dùng cho If-None-Match"),
-            "content": {kind: {"schema": {"type": "string", "format": "binary"}} for kind in KINDS},
+            "content": {
+                kind: {"schema": {"type": "string", "format": "binary"}} for kind in FILE_KINDS
+            },
         },
         304: {"description": "Người hỏi đã có tệp này"},
         **errors(403, 404, 422),
     },
 )
-def kept(ledger: Asked, sha256: ReadableFile) -> Response:
+def kept(ledger: CurrentLedger, sha256: ReadableFile) -> Response:
     """Return a file as a download; a browser must not display it.
 
     Only inspectors get a file that an erased event cites (403).
     """
     media_type, body = ledger.file(sha256)
-    name = f"{sha256[:16]}.{KINDS[media_type][0]}"
+    name = f"{sha256[:16]}.{FILE_KINDS[media_type][0]}"
     plain = "; charset=utf-8" if media_type == "text/plain" else ""
     return Response(
         body,
@@ -150,6 +154,6 @@ def kept(ledger: Asked, sha256: ReadableFile) -> Response:
     summary="Chữ ký số của một văn bản đính kèm",
     responses=errors(403, 404, 422),
 )
-def signatures(ledger: Asked, sha256: ReadableFile) -> SignaturesView:
+def signatures(ledger: CurrentLedger, sha256: ReadableFile) -> SignaturesView:
     """Return whether a file's signatures hold, by today's certificates, and who signed when."""
     return file_signatures(ledger, sha256)

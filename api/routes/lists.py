@@ -1,4 +1,8 @@
-"""The inspector's lists over a whole season: events, late duties, changed awards, questions."""
+"""The inspector's lists over a whole season: events, late duties, changed awards, questions.
+
+A season is one year of the competition, a "card" a unit's scorecard, and an "act" a command.
+`cut` is the point in time at which the request asks to read the ledger.
+"""
 
 from datetime import date
 from typing import Annotated, NamedTuple
@@ -6,8 +10,8 @@ from typing import Annotated, NamedTuple
 from fastapi import Depends, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, with_position_header
-from api.contract import READ
+from api.contract import QUERY_ERRORS
+from api.dependencies import CurrentLedger, RequestedCut, api_router, with_position_header
 from api.routes.units import Season, Unit
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code, Text
@@ -15,7 +19,14 @@ from ledger.questions.awarding import changed_awards as awards
 from ledger.questions.awarding.changed_awards import ChangedAwards
 from ledger.questions.cuts import IsoDay
 from ledger.questions.inspecting import event_list as lists
-from ledger.questions.inspecting.event_list import Change, EventList, Kind, Order, Sorting, Wanted
+from ledger.questions.inspecting.event_list import (
+    Change,
+    EventList,
+    EventListFilter,
+    Kind,
+    Order,
+    Sorting,
+)
 from ledger.questions.inspecting.inquiries import InquiryList, inquiries
 from ledger.questions.scoring import side_by_side as cards
 from ledger.questions.scoring.side_by_side import SideBySide
@@ -33,7 +44,7 @@ class PageAsked(NamedTuple):
     page: int
 
 
-async def _about(  # noqa: PLR0913 — each is a filter
+async def _subject_filters(  # noqa: PLR0913 — each is a filter
     cluster: Annotated[Code | None, Query(description="Chỉ của cụm, khối này.")] = None,
     unit: Annotated[Code | None, Query(description="Chỉ về đơn vị này.")] = None,
     person: Annotated[Code | None, Query(description="Chỉ do người mang mã này ghi.")] = None,
@@ -44,15 +55,15 @@ async def _about(  # noqa: PLR0913 — each is a filter
     *,
     entered: Annotated[bool, Query(description="Chỉ việc Thường trực ghi thay.")] = False,
     entered_for: Annotated[Code | None, Query(description="Chỉ việc ghi thay nơi này.")] = None,
-) -> Wanted:
-    return Wanted(
+) -> EventListFilter:
+    return EventListFilter(
         cluster=cluster, unit=unit, person=person, role=role, kind=kind, paper=paper,
         criterion=criterion, entered=entered, entered_for=entered_for,
     )  # fmt: skip
 
 
-async def _wanted(  # noqa: PLR0913 — each is a filter
-    about: Annotated[Wanted, Depends(_about)],
+async def _all_filters(  # noqa: PLR0913 — each is a filter
+    about: Annotated[EventListFilter, Depends(_subject_filters)],
     since: Annotated[IsoDay | None, Query(description="Ngày của việc, từ ngày này.")] = None,
     until: Annotated[IsoDay | None, Query(description="Ngày của việc, đến hết ngày này.")] = None,
     change: Annotated[Change | None, Query(description="Chỉ việc làm đổi điểm.")] = None,
@@ -68,7 +79,7 @@ async def _wanted(  # noqa: PLR0913 — each is a filter
     unexplained: Annotated[
         bool, Query(description="Chỉ việc làm đổi điểm mà không ghi lý do hay văn bản.")
     ] = False,
-) -> Wanted:
+) -> EventListFilter:
     more_filters = {
         "since": since, "until": until, "change": change, "late": late,
         "without_setup": without_setup,
@@ -89,14 +100,14 @@ async def _page(
     "/events",
     operation_id="events_of_season",
     summary="Các việc đã ghi của năm thi đua, lọc và sắp xếp được",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def events(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
-    cut: AskedFor,
-    wanted: Annotated[Wanted, Depends(_wanted)],
+    cut: RequestedCut,
+    wanted: Annotated[EventListFilter, Depends(_all_filters)],
     asked: Annotated[PageAsked, Depends(_page)],
 ) -> EventList:
     """Return a page of the events that were asked for, with the figures that each changed."""
@@ -109,13 +120,13 @@ def events(
     "/duties",
     operation_id="duties_of_season",
     summary="Việc quá hạn của mọi cụm, khối",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def late(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
-    cut: AskedFor,
+    cut: RequestedCut,
     before: Annotated[
         IsoDay | None, Query(description="Chỉ việc chưa làm có hạn đến hết ngày này.")
     ] = None,
@@ -131,9 +142,11 @@ def late(
     "/awards/changed",
     operation_id="changed_awards",
     summary="Khen thưởng dựa trên số điểm đã thay đổi",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
-def changed(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> ChangedAwards:
+def changed(
+    ledger: CurrentLedger, response: Response, season: Season, cut: RequestedCut
+) -> ChangedAwards:
     """Return the awards whose points are not those that the last act on them went by."""
     return with_position_header(response, awards.changed_awards(ledger, season, **cut._asdict()))
 
@@ -142,10 +155,10 @@ def changed(ledger: Asked, response: Response, season: Season, cut: AskedFor) ->
     "/inquiries",
     operation_id="inquiries",
     summary="Các yêu cầu giải trình của thanh tra, kèm câu trả lời nếu đã có",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def asked_to_explain(
-    ledger: Asked, response: Response, season: Season, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, cut: RequestedCut
 ) -> InquiryList:
     """Return what inspectors asked, and the reasons given unasked. An open one has no `answers`."""
     return with_position_header(response, inquiries(ledger, season, **cut._asdict()))
@@ -155,14 +168,14 @@ def asked_to_explain(
     "/units/{unit}/compare",
     operation_id="side_by_side",
     summary="Hai phiếu chấm điểm cạnh nhau, theo từng tiêu chí",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def compared(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
     unit: Unit,
-    cut: AskedFor,
+    cut: RequestedCut,
     other_unit: Annotated[Code | None, Query(alias="with", description="Đơn vị kia.")] = None,
     other_season: Annotated[
         Code | None, Query(alias="in", description="Năm của phiếu kia, nếu là năm khác.")

@@ -11,12 +11,12 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, api_router
-from api.bodies import Route
+from api.bodies import StrictBodyRoute
 from api.contract import errors
+from api.dependencies import CurrentLedger, api_router
 from api.problems import NotServed
 from ledger.kernel.values import LAST_POSITION
-from ledger.proofs.merkle.reading import LARGEST, MalformedText, MerkleError, base64_of
+from ledger.proofs.merkle.strict_parsing import MAX_NUMBER, MalformedText, MerkleError, base64_of
 from ledger.proofs.merkle.tiles import read_path
 from ledger.questions.inspecting.proof import LogTold, log_state_view, proof, published_log
 from ledger.questions.inspecting.proof import consistency as proven_consistency
@@ -28,11 +28,11 @@ _BRIEFLY = "public, max-age=5"
 _OPEN_TO_ALL = {"Access-Control-Allow-Origin": "*", "Cross-Origin-Resource-Policy": "cross-origin"}
 """CORS headers that let a verifier on any other website read the log's public files."""
 
-router = APIRouter(prefix="/tlog", tags=["log"], route_class=Route)
-proofs = api_router("/v1", "log", Route)
+router = APIRouter(prefix="/tlog", tags=["log"], route_class=StrictBodyRoute)
+proofs = api_router("/v1", "log", StrictBodyRoute)
 
 
-def _answers(media_type: str, says: str) -> dict[int | str, dict[str, Any]]:
+def _declared_responses(media_type: str, says: str) -> dict[int | str, dict[str, Any]]:
     schema = {"type": "string"} | ({} if media_type == TEXT else {"format": "binary"})
     return {
         200: {"description": says, "content": {media_type.partition(";")[0]: {"schema": schema}}},
@@ -41,7 +41,7 @@ def _answers(media_type: str, says: str) -> dict[int | str, dict[str, Any]]:
 
 
 def read_log[R](read_files: Callable[[], R]) -> R:
-    """Return the content of the log's files; 503 if they are damaged."""
+    """Return the result of `read_files`. Raises NotServed (503) if the log is damaged."""
     try:
         return read_files()
     except MerkleError as error:
@@ -58,9 +58,9 @@ def _response(content: bytes | str, media_type: str, cache: str, **extra_headers
     operation_id="tlog-checkpoint",
     summary="Điểm kiểm mới nhất đã đủ nhân chứng",
     response_class=Response,
-    responses=_answers(TEXT, "Điểm kiểm, một ghi chú có chữ ký (C2SP tlog-checkpoint)"),
+    responses=_declared_responses(TEXT, "Điểm kiểm, một ghi chú có chữ ký (C2SP tlog-checkpoint)"),
 )
-def checkpoint(ledger: Asked) -> Response:
+def checkpoint(ledger: CurrentLedger) -> Response:
     """Return the newest checkpoint that the witness policy accepts."""
     latest = read_log(published_log(ledger).published)
     if latest is None:
@@ -73,9 +73,9 @@ def checkpoint(ledger: Asked) -> Response:
     operation_id="tlog-policy",
     summary="Chính sách nhân chứng mà nhật ký này theo; chỉ để tham khảo",
     response_class=Response,
-    responses=_answers(TEXT, "Chính sách (C2SP tlog-policy)"),
+    responses=_declared_responses(TEXT, "Chính sách (C2SP tlog-policy)"),
 )
-def policy(ledger: Asked) -> Response:
+def policy(ledger: CurrentLedger) -> Response:
     """Return the policy the log publishes under; trust in it must come from elsewhere."""
     text = published_log(ledger).policy_text()
     if text is None:
@@ -88,10 +88,12 @@ def policy(ledger: Asked) -> Response:
     operation_id="tlog-tile",
     summary="Một mảnh của cây, hoặc một gói bản ghi",
     response_class=Response,
-    responses=_answers(_BYTES, "Mảnh: 32 byte mỗi giá trị băm; gói: bản ghi sau hai byte độ dài"),
+    responses=_declared_responses(
+        _BYTES, "Mảnh: 32 byte mỗi giá trị băm; gói: bản ghi sau hai byte độ dài"
+    ),
 )
 def tile(
-    ledger: Asked,
+    ledger: CurrentLedger,
     path: Annotated[
         str,
         Path(
@@ -118,7 +120,7 @@ def tile(
     summary="Nhật ký minh bạch đang ở đâu",
     responses=errors(403, 404),
 )
-def state(ledger: Asked) -> LogTold:
+def state(ledger: CurrentLedger) -> LogTold:
     """Return the log's progress and witnesses, and why it stopped if it has."""
     return log_state_view(ledger)
 
@@ -129,12 +131,12 @@ def state(ledger: Asked) -> LogTold:
     summary="Bằng chứng rằng sự kiện nằm trong nhật ký minh bạch",
     response_class=Response,
     responses={
-        **_answers(TEXT, "Bằng chứng một tệp (C2SP tlog-proof)"),
+        **_declared_responses(TEXT, "Bằng chứng một tệp (C2SP tlog-proof)"),
         **errors(403),
     },
 )
 def event_proof(
-    ledger: Asked,
+    ledger: CurrentLedger,
     position: Annotated[int, Path(ge=1, le=LAST_POSITION)],
 ) -> Response:
     """Return the proof of an event's entry under the newest published checkpoint."""
@@ -151,14 +153,14 @@ def event_proof(
     summary="Bằng chứng rằng cây lớn là cây nhỏ viết tiếp",
     response_class=Response,
     responses={
-        **_answers(TEXT, "Mỗi dòng một giá trị băm base64 (C2SP tlog-witness)"),
+        **_declared_responses(TEXT, "Mỗi dòng một giá trị băm base64 (C2SP tlog-witness)"),
         **errors(403),
     },
 )
 def consistency(
-    ledger: Asked,
-    old: Annotated[int, Query(ge=0, le=LARGEST, description="Cỡ cây nhỏ.")],
-    new: Annotated[int, Query(ge=0, le=LARGEST, description="Cỡ cây lớn, đã công bố.")],
+    ledger: CurrentLedger,
+    old: Annotated[int, Query(ge=0, le=MAX_NUMBER, description="Cỡ cây nhỏ.")],
+    new: Annotated[int, Query(ge=0, le=MAX_NUMBER, description="Cỡ cây lớn, đã công bố.")],
 ) -> Response:
     """Return the consistency proof between two sizes, both at most the published one."""
     hashes = read_log(lambda: proven_consistency(ledger, old, new))
@@ -170,9 +172,11 @@ def consistency(
     operation_id="checkpoint",
     summary="Điểm kiểm đã công bố ở một cỡ cây",
     response_class=Response,
-    responses={**_answers(TEXT, "Điểm kiểm (C2SP tlog-checkpoint)"), **errors(403)},
+    responses={**_declared_responses(TEXT, "Điểm kiểm (C2SP tlog-checkpoint)"), **errors(403)},
 )
-def old_checkpoint(ledger: Asked, size: Annotated[int, Path(ge=1, le=LARGEST)]) -> Response:
+def old_checkpoint(
+    ledger: CurrentLedger, size: Annotated[int, Path(ge=1, le=MAX_NUMBER)]
+) -> Response:
     """Return the checkpoint published at a size, as it was then."""
     text = published_log(ledger).checkpoint_text(size)
     if text is None:
@@ -186,11 +190,13 @@ def old_checkpoint(ledger: Asked, size: Annotated[int, Path(ge=1, le=LARGEST)]) 
     summary="Dấu thời gian RFC 3161 trên một điểm kiểm",
     response_class=Response,
     responses={
-        **_answers("application/timestamp-reply", "Trả lời của cơ quan cấp dấu thời gian, DER"),
+        **_declared_responses(
+            "application/timestamp-reply", "Trả lời của cơ quan cấp dấu thời gian, DER"
+        ),
         **errors(403),
     },
 )
-def timestamp(ledger: Asked, size: Annotated[int, Path(ge=1, le=LARGEST)]) -> Response:
+def timestamp(ledger: CurrentLedger, size: Annotated[int, Path(ge=1, le=MAX_NUMBER)]) -> Response:
     """Return the RFC 3161 answer over the checkpoint published at a size."""
     content = published_log(ledger).timestamp(size)
     if content is None:

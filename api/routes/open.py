@@ -9,11 +9,11 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, ledger_of
-from api.bodies import Route
+from api.bodies import StrictBodyRoute
 from api.contract import errors
-from api.monitoring import caller_on_open_path, may_see_parts, set_apart
-from api.problems import RETRY_AFTER_SECONDS, Problem, problem, respond
+from api.dependencies import CurrentLedger, ledger_of
+from api.monitoring import caller_on_open_path, may_see_parts, with_own_threads
+from api.problems import RETRY_AFTER_SECONDS, Problem, problem, respond_with_problem
 from ledger.acts.policy import may_read
 from ledger.kernel.values import Code, Value
 from ledger.operations.health import ServiceHealth
@@ -23,7 +23,7 @@ from ledger.rulebook.assessments import AssessmentAnswer, AssessmentRequest, ass
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation
 from ledger.rulebook.regulation import regulation as shipped
 
-router = APIRouter(route_class=Route)
+router = APIRouter(route_class=StrictBodyRoute)
 
 
 class Health(Value):
@@ -63,13 +63,13 @@ async def healthz() -> Health:
     "/readyz", operation_id="readyz", summary="Sẵn sàng phục vụ", tags=["health"],
     responses=errors(503), response_model=Readiness, response_model_exclude_none=True,
 )  # fmt: skip
-@set_apart
-def readyz(request: Request, ledger: Asked) -> Readiness | Response:
+@with_own_threads
+def readyz(request: Request, ledger: CurrentLedger) -> Readiness | Response:
     """Say whether every part is there that requests need, and which are not."""
     health: ServiceHealth | None = request.app.state.health
     if health is None:
         ledger.journal.head()
-    parts = health.known() if health else {}
+    parts = health.recent_faults() if health else {}
     reasons = health.unchecked if health else {}
     unwell = skipped_checks = None
     if (parts or reasons) and may_see_parts(request):
@@ -77,15 +77,15 @@ def readyz(request: Request, ledger: Asked) -> Readiness | Response:
         skipped_checks = (
             tuple(Unwell(part=code, says=says) for code, says in reasons.items()) or None
         )
-    if not any(part.needed for part in parts):
+    if not any(part.is_essential for part in parts):
         return Readiness(unwell=unwell, unchecked=skipped_checks)
     names = ": " + ", ".join(part.says for part in unwell) if unwell else ""
     says = f"Sổ cái đang bận, chưa phục vụ được{names}. Nguyên nhân ở đầu ra lỗi của dịch vụ."
     not_ready = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
-    return respond(request, not_ready, {"Retry-After": str(RETRY_AFTER_SECONDS)})
+    return respond_with_problem(request, not_ready, {"Retry-After": str(RETRY_AFTER_SECONDS)})
 
 
-async def _issued(
+async def _issued_regulation(
     request: Request, regulation: Annotated[Code, Query(description="Mã quy định.")] = DEFAULT
 ) -> Regulation | None:
     """Return the requested regulation if an office issued it and the caller may read the ledger.
@@ -94,14 +94,15 @@ async def _issued(
     """
 
     def for_a_reader() -> Regulation | None:
-        caller, ledger = request.state.caller or caller_on_open_path(request), ledger_of(request)
+        caller = request.state.caller or caller_on_open_path(request)
+        ledger = ledger_of(request)
         reads = caller is not None and may_read(ledger, caller.person, ledger.today())
         return ledger.regulations.by_id(regulation) if reads else None
 
     return None if regulation in SHIPPED else await run_in_threadpool(for_a_reader)
 
 
-_Issued = Annotated[Regulation | None, Depends(_issued)]
+_Issued = Annotated[Regulation | None, Depends(_issued_regulation)]
 
 
 @router.get(

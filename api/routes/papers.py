@@ -2,7 +2,8 @@
 
 A paper often has to be signed before the command ("act") that cites it can be recorded. A request
 may therefore carry that command's body. The command is then run as a dry run (a rehearsal), and the
-paper is generated as if its events had been recorded.
+paper is generated as if its events had been recorded. A `drawing` builds papers from the ledger at
+one point in time (a `cut`), and `particulars` are what the user types, such as number and date.
 """
 
 import json
@@ -14,15 +15,22 @@ from fastapi import Path, Query
 from fastapi.exceptions import RequestValidationError
 from starlette.responses import Response
 
-from api.asking import Acting, Asked, AskedFor, By, IdempotencyKey, api_router
-from api.bodies import Route, strict_json
-from api.contract import READ, Responses, errors, headers
+from api.bodies import StrictBodyRoute, strict_json
+from api.contract import QUERY_ERRORS, Responses, errors, headers
+from api.dependencies import (
+    By,
+    CurrentActor,
+    CurrentLedger,
+    IdempotencyKey,
+    RequestedCut,
+    api_router,
+)
 from api.downloads import dated_name, download
 from api.routes.units import Cluster, Season
 from ledger.desk.signing import letterheads, paper_drafts, papers
 from ledger.desk.signing.papers import IssuedPaper
-from ledger.exports.documents.drawing import Drawing, WantedPaper
-from ledger.exports.documents.folder import ZIP, meeting_folder, plain_name
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
+from ledger.exports.documents.folder import ZIP, meeting_folder, portable_file_name
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.exports.documents.parts import PrintedPaper
@@ -38,7 +46,7 @@ from ledger.ledger import Ledger
 
 Format = Literal["pdf", "docx"]
 
-router = api_router("/v1", "papers", Route)
+router = api_router("/v1", "papers", StrictBodyRoute)
 
 Kind = Annotated[PaperKind, Path(description="Loại văn bản.")]
 About = Annotated[
@@ -55,7 +63,9 @@ Office = Annotated[
 ]
 
 
-As = Annotated[Format, Query(alias="format", description="pdf để in, docx để sửa lời văn.")]
+FormatAsked = Annotated[
+    Format, Query(alias="format", description="pdf để in, docx để sửa lời văn.")
+]
 
 
 class PaperOrder(Particulars):
@@ -71,8 +81,8 @@ class PaperOrder(Particulars):
     ] = None
 
     @property
-    def typed(self) -> Particulars:
-        """Return it without the act."""
+    def particulars(self) -> Particulars:
+        """Return the typed particulars alone, without `act`."""
         return Particulars(**self.model_dump(exclude={"act"}))
 
 
@@ -116,9 +126,9 @@ _FILES: Responses = {
     "/seasons/{season}/papers",
     operation_id="issued_papers",
     summary="Các văn bản đã lập để ký",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
-def issued(ledger: Asked, season: Season) -> IssuedPapers:
+def issued(ledger: CurrentLedger, season: Season) -> IssuedPapers:
     """Return the papers of a season that were made to be signed."""
     return IssuedPapers(papers=papers.issued_papers(ledger, season))
 
@@ -128,21 +138,21 @@ def issued(ledger: Asked, season: Season) -> IssuedPapers:
     operation_id="paper",
     summary="Dự thảo một văn bản, biểu mẫu",
     response_class=Response,
-    responses={**_FILES, **READ},
+    responses={**_FILES, **QUERY_ERRORS},
 )
 def draft(
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Season,
     paper: Kind,
     about: About,
-    cut: AskedFor,
-    as_: As = "pdf",
+    cut: RequestedCut,
+    as_: FormatAsked = "pdf",
     *,
     caller: By,
 ) -> Response:
     """Return a draft: number and day are open."""
     drawing = papers.drawing(ledger, season, **cut._asdict(), reader=caller.person)
-    paper_request = WantedPaper(paper, about)
+    paper_request = PaperRequest(paper, about)
     return paper_file(drawing, paper_request, drawing.paper(paper_request), as_)
 
 
@@ -154,23 +164,23 @@ def draft(
     responses={**_FILES, **errors(400, 403, 404, 409, 413, 415, 422)},
 )
 def draft_for_act(
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Season,
     paper: Kind,
     about: About,
-    by: Acting,
+    by: CurrentActor,
     body: PaperOrder,
-    as_: As = "pdf",
+    as_: FormatAsked = "pdf",
 ) -> Response:
     """Return a draft as it would be after an act; nothing is recorded or kept."""
-    paper_request = WantedPaper(paper, about)
-    coming = _coming(ledger, season, paper_request, body, by)
+    paper_request = PaperRequest(paper, about)
+    coming = _rehearsed_events(ledger, season, paper_request, body, by)
     drawing = papers.drawing(ledger, season, coming=coming, reader=by.person)
-    return paper_file(drawing, paper_request, drawing.paper(paper_request, body.typed), as_)
+    return paper_file(drawing, paper_request, drawing.paper(paper_request, body.particulars), as_)
 
 
-def _coming(
-    ledger: Ledger, season: str, paper_request: WantedPaper, order: PaperOrder, actor: Actor
+def _rehearsed_events(
+    ledger: Ledger, season: str, paper_request: PaperRequest, order: PaperOrder, actor: Actor
 ) -> Sequence[AnyRecorded]:
     """Return the events that the order's command would record; empty if it has no command.
 
@@ -178,19 +188,20 @@ def _coming(
     """
     if order.act is None:
         return ()
-    model = paper_drafts.citing(paper_request.kind)
-    text = json.dumps(order.act, default=lambda _: 0.5)  # no field takes a number with a fraction
+    model = paper_drafts.citing_request_model(paper_request.kind)
+    # No field accepts a fractional number, so 0.5 can stand in for one and be rejected likewise.
+    text = json.dumps(order.act, default=lambda _: 0.5)
     try:
         body = model.model_validate(strict_json(model, text.encode()))
     except RequestValidationError as error:
         wrong = [{**fault, "loc": ("body", "act", *fault["loc"][1:])} for fault in error.errors()]
         raise RequestValidationError(wrong) from None
     try:
-        return paper_drafts.drafted_as(ledger, season, paper_request, body, actor)
+        return paper_drafts.rehearsed_events(ledger, season, paper_request, body, actor)
     except LedgerError as answer:
         answer.errors = tuple(
             fault._replace(path=("act", *fault.path))
-            if {*fault.path[:1]} & {*model.model_fields}
+            if fault.path and fault.path[0] in model.model_fields
             else fault
             for fault in answer.errors
         )
@@ -205,12 +216,12 @@ def _coming(
     responses=errors(400, 403, 404, 409, 413, 415, 422),
 )
 def issue(
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Season,
     paper: Kind,
     about: About,
-    cut: AskedFor,
-    by: Acting,
+    cut: RequestedCut,
+    by: CurrentActor,
     idempotency_key: IdempotencyKey,
     body: PaperOrder,
 ) -> IssuedPaper:
@@ -218,7 +229,7 @@ def issue(
 
     The same key gets the same paper. With other content it is refused, as it is with acts.
     """
-    paper_request = WantedPaper(paper, about)
+    paper_request = PaperRequest(paper, about)
     if body.act is not None and (cut.as_of is not None or cut.valid_on):
         raise Refused(
             "văn bản soạn theo việc chưa ghi thì không lập cho một mốc đã qua", field="act"
@@ -228,16 +239,16 @@ def issue(
     content = json.dumps(request, sort_keys=True, default=str).encode()
     command = f"{idempotency_key} của văn bản"  # the paper's act may have the same key
     mandate = Mandate(by=by, on=ledger.today(), command=command)
-    ledger.journal.first_answer(mandate, content)  # refuses a key that served other content
+    ledger.journal.original_receipt(mandate, content)  # refuses a key that served other content
     id_ = _id_of(key + content)
-    if earlier := papers.issued_before(ledger, id_, season, paper_request, body.typed):
+    if earlier := papers.issued_before(ledger, id_, season, paper_request, body.particulars):
         return earlier  # its act may be recorded by now, and could not be rehearsed again
-    coming = _coming(ledger, season, paper_request, body, by)
+    coming = _rehearsed_events(ledger, season, paper_request, body, by)
     return papers.issue(
         ledger,
         season,
         paper_request,
-        body.typed,
+        body.particulars,
         by=by,
         id=id_,
         coming=coming,
@@ -256,7 +267,7 @@ def _id_of(request: bytes) -> str:
     summary="Gắn tệp đã ký với văn bản",
     responses=errors(400, 403, 404, 413, 415, 422),
 )
-def signed(ledger: Asked, id: Id, by: Acting, body: SignedFile) -> IssuedPaper:  # noqa: A002
+def signed(ledger: CurrentLedger, id: Id, by: CurrentActor, body: SignedFile) -> IssuedPaper:  # noqa: A002
     """Remember the signed file of a paper; acts then name the paper with it."""
     particulars = Particulars(number=body.number, date=body.date)
     return papers.keep_signed(ledger, papers.issued_paper(ledger, id), body.file, by, particulars)
@@ -269,7 +280,7 @@ def signed(ledger: Asked, id: Id, by: Acting, body: SignedFile) -> IssuedPaper: 
     status_code=204,
     responses=errors(400, 403, 404, 422),
 )
-def withdraw(ledger: Asked, id: Id, by: Acting) -> None:  # noqa: A002
+def withdraw(ledger: CurrentLedger, id: Id, by: CurrentActor) -> None:  # noqa: A002
     """Forget a paper that was not signed, so that its number can be used again."""
     papers.withdraw(ledger, papers.issued_paper(ledger, id), by)
 
@@ -284,10 +295,10 @@ def withdraw(ledger: Asked, id: Id, by: Acting) -> None:  # noqa: A002
             "description": "Tệp zip",
             "content": {ZIP: {"schema": {"type": "string", "format": "binary"}}},
         },
-        **READ,
+        **QUERY_ERRORS,
     },
 )
-def folder(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Response:
+def folder(ledger: CurrentLedger, season: Season, cluster: Cluster, cut: RequestedCut) -> Response:
     """Return all papers for a cluster's meeting on scores, in one file."""
     return folder_file(papers.drawing(ledger, season, **cut._asdict()), season, cluster)
 
@@ -296,9 +307,9 @@ def folder(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Re
     "/letterheads/{office}",
     operation_id="letterhead",
     summary="Thể thức văn bản của một cơ quan",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
-def letterhead(ledger: Asked, office: Office) -> LetterheadView:
+def letterhead(ledger: CurrentLedger, office: Office) -> LetterheadView:
     """Return what an office typed for its papers."""
     saved_version = letterheads.letterhead(ledger, office)
     return LetterheadView(
@@ -314,7 +325,7 @@ def letterhead(ledger: Asked, office: Office) -> LetterheadView:
     responses=errors(400, 403, 413, 415, 422),
 )
 def save_letterhead(
-    ledger: Asked, office: Office, by: Acting, body: OfficeSettings
+    ledger: CurrentLedger, office: Office, by: CurrentActor, body: OfficeSettings
 ) -> LetterheadView:
     """Store a new version; papers that were issued keep theirs."""
     saved_version = letterheads.save(ledger, office, body, by)
@@ -324,15 +335,16 @@ def save_letterhead(
 
 
 def paper_file(
-    drawing: Drawing, paper_request: WantedPaper, paper: PrintedPaper, as_: Format
+    drawing: DocumentBuilder, paper_request: PaperRequest, paper: PrintedPaper, as_: Format
 ) -> Response:
     """Return a document as a download. Raises Refused if Word is requested for a PDF-only kind."""
-    if as_ == "docx" and not paper_request.kind.trait.word:
-        raise Refused(f"{paper_request.kind.trait.viet} chỉ có bản PDF", field="format")
-    body, kind = (
-        (render_docx(paper), DOCX) if as_ == "docx" else (render_pdf(paper, drawing.at), PDF)
-    )  # fmt: skip
-    name = plain_name(f"{paper_request.kind.trait.viet} {drawing.subject_name(paper_request)}")
+    if as_ == "docx" and not paper_request.kind.trait.has_word_file:
+        raise Refused(f"{paper_request.kind.trait.viet_name} chỉ có bản PDF", field="format")
+    body = render_docx(paper) if as_ == "docx" else render_pdf(paper, drawing.recorded_at)
+    kind = DOCX if as_ == "docx" else PDF
+    name = portable_file_name(
+        f"{paper_request.kind.trait.viet_name} {drawing.subject_name(paper_request)}"
+    )
     return download(
         body,
         kind,
@@ -341,10 +353,10 @@ def paper_file(
     )
 
 
-def folder_file(drawing: Drawing, season: str, cluster: str) -> Response:
+def folder_file(drawing: DocumentBuilder, season: str, cluster: str) -> Response:
     """Return the folder for a cluster's meeting as a download."""
     body = meeting_folder(drawing, cluster)
-    name = plain_name(f"Hồ sơ họp {season} {drawing.scores(cluster).places.cluster}")
+    name = portable_file_name(f"Hồ sơ họp {season} {drawing.scores(cluster).naming.cluster}")
     return download(
         body, ZIP, dated_name(f"{name}.zip", drawing.asked_as_of, drawing.valid_on), drawing.as_of
     )

@@ -5,9 +5,9 @@ from typing import Annotated
 from fastapi import Path
 from starlette.responses import Response
 
-from api.asking import Asked, api_router, with_position_header
-from api.bodies import Route
-from api.contract import READ, errors
+from api.bodies import StrictBodyRoute
+from api.contract import QUERY_ERRORS, errors
+from api.dependencies import CurrentLedger, api_router, with_position_header
 from api.downloads import download
 from ledger.kernel.values import Code
 from ledger.questions.organising.regulations import (
@@ -15,18 +15,20 @@ from ledger.questions.organising.regulations import (
     FileToCheck,
     RegulationList,
     RegulationView,
-    file_checked,
+    check_regulation_file,
     regulation_list,
     regulation_view,
 )
 
-router = api_router("/v1", "questions", Route)
+router = api_router("/v1", "questions", StrictBodyRoute)
 _Id = Annotated[Code, Path(description="Mã quy định.", examples=["ha-dong-2024"])]
 _TOML = "application/toml"
 
 
-@router.get("/regulations", operation_id="regulations", summary="Các quy định", responses=READ)
-def regulations(ledger: Asked, response: Response) -> RegulationList:
+@router.get(
+    "/regulations", operation_id="regulations", summary="Các quy định", responses=QUERY_ERRORS
+)
+def regulations(ledger: CurrentLedger, response: Response) -> RegulationList:
     """Return the regulations that seasons can adopt, shipped and issued."""
     return with_position_header(response, regulation_list(ledger))
 
@@ -35,9 +37,9 @@ def regulations(ledger: Asked, response: Response) -> RegulationList:
     "/regulations/{regulation}",
     operation_id="regulation",
     summary="Một quy định: tóm tắt, trường hợp tính thử, ai ban hành theo văn bản nào",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
-def one_regulation(ledger: Asked, response: Response, regulation: _Id) -> RegulationView:
+def one_regulation(ledger: CurrentLedger, response: Response, regulation: _Id) -> RegulationView:
     """Return what the ledger makes of a regulation."""
     return with_position_header(response, regulation_view(ledger, regulation))
 
@@ -47,9 +49,9 @@ def one_regulation(ledger: Asked, response: Response, regulation: _Id) -> Regula
     operation_id="regulation_file",
     summary="Tệp của một quy định, đúng từng byte",
     response_class=Response,
-    responses={200: {"content": {_TOML: {"schema": {"type": "string"}}}}, **READ},
+    responses={200: {"content": {_TOML: {"schema": {"type": "string"}}}}, **QUERY_ERRORS},
 )
-def regulation_file(ledger: Asked, regulation: _Id) -> Response:
+def regulation_file(ledger: CurrentLedger, regulation: _Id) -> Response:
     """Return the bytes whose SHA-256 is the regulation's digest."""
     return download(ledger.regulations.text(regulation).encode(), _TOML, f"{regulation}.toml")
 
@@ -58,8 +60,8 @@ def regulation_file(ledger: Asked, regulation: _Id) -> Response:
     "/regulation-checks",
     operation_id="check_regulation",
     summary="Kiểm tra một tệp quy định; không ghi gì",
-    responses={**READ, **errors(413, 415)},
+    responses={**QUERY_ERRORS, **errors(413, 415)},
 )
 def check_regulation(body: FileToCheck) -> FileChecked:
     """Return every fault of a file, its summary and its worked cases; faults are no error."""
-    return file_checked(body.text)
+    return check_regulation_file(body.text)

@@ -5,8 +5,8 @@ from typing import Annotated
 from fastapi import Path, Query
 from starlette.responses import Response
 
-from api.asking import Asked, AsOf, Sees, api_router, with_position_header
-from api.contract import READ
+from api.contract import QUERY_ERRORS
+from api.dependencies import AsOf, CurrentLedger, CurrentSeer, api_router, with_position_header
 from ledger.kernel.values import Code
 from ledger.questions.inspecting import document as documents
 from ledger.questions.inspecting import search as searches
@@ -28,12 +28,12 @@ PaperCode = Annotated[
     "/search",
     operation_id="search",
     summary="Tìm đơn vị, người, văn bản, tiêu chí, sự kiện, không cần dấu",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def search(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
-    to: Sees,
+    to: CurrentSeer,
     q: Annotated[
         str, Query(max_length=searches.MOST_LETTERS, description="Các chữ phải có; không cần dấu.")
     ],
@@ -47,10 +47,10 @@ def search(
     "/documents/{code}",
     operation_id="document",
     summary="Một văn bản và các sự kiện nêu văn bản đó",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def document(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     code: PaperCode,
     as_of: AsOf = None,
@@ -68,12 +68,12 @@ def document(
     "/persons/{person}",
     operation_id="person",
     summary="Vai trò của một người, và các sự kiện nói về người đó",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def person(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
-    to: Sees,
+    to: CurrentSeer,
     person: Annotated[Code, Path(description="Mã của người này.")],
     as_of: AsOf = None,
 ) -> PersonView:
@@ -85,10 +85,10 @@ def person(
     "/bodies/{body}",
     operation_id="body",
     summary="Tên gọi, người làm việc và cụm, khối của một đơn vị hoặc cơ quan",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def body(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     body: Annotated[Code, Path(description="Mã của đơn vị, cơ quan, Hội đồng hoặc cụm, khối.")],
 ) -> BodyView:

@@ -6,8 +6,8 @@ from typing import Annotated, Literal
 from fastapi import Query
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, with_position_header
 from api.contract import errors
+from api.dependencies import CurrentLedger, RequestedCut, api_router, with_position_header
 from api.downloads import dated_name, download
 from api.routes.feeds import expect_csv
 from api.routes.units import Season
@@ -36,10 +36,10 @@ ReportName = StrEnum("ReportName", {name.upper(): name for name in REPORTS})  # 
     },
 )
 def one_report(
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Season,
     report: ReportName,
-    cut: AskedFor,
+    cut: RequestedCut,
     *,
     format: Annotated[  # noqa: A002 — the name in the address
         Literal["json", "csv", "xlsx"] | None, Query(description="Dạng dữ liệu; để trống là json.")
@@ -55,7 +55,8 @@ def one_report(
     if comma:
         expect_csv(format)
     answer = season_report(ledger, season, report.value, **cut._asdict())
-    name, as_of = dated_name(f"bao-cao-{season}-{answer.report}.{form}", *cut), answer.as_of
+    name = dated_name(f"bao-cao-{season}-{answer.report}.{form}", *cut)
+    as_of = answer.as_of
     if form != "json":
         ledger.expect_verified()
     if form == "csv":

@@ -12,22 +12,22 @@ from fastapi import Depends, Header, Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import (
-    Asked,
-    AskedFor,
+from api.contract import QUERY_ERRORS, Responses, headers
+from api.dependencies import (
     AsOf,
-    Sees,
+    CurrentLedger,
+    CurrentSeer,
+    RequestedCut,
     ValidOn,
     api_router,
     etag,
     ledger_of,
     with_position_header,
 )
-from api.contract import READ, Responses, headers
 from ledger.kernel.values import Code
 from ledger.questions.awarding import award_register as registers
 from ledger.questions.awarding import eligibility as eligibilities
-from ledger.questions.awarding.award_register import AwardRegister
+from ledger.questions.awarding.award_views import AwardRegister
 from ledger.questions.awarding.eligibility import Eligibility
 from ledger.questions.awarding.unit_result import UnitResult, unit_result
 from ledger.questions.inspecting import history as histories
@@ -80,7 +80,7 @@ NOT_CHANGED: Responses = {304: {"description": "Phiếu chưa thay đổi so v�
     response_model=ScorecardTold,
     responses={
         200: {"headers": headers(ETag="phiên bản của phiếu, dùng cho If-None-Match và If-Match")},
-        **READ,
+        **QUERY_ERRORS,
         **NOT_CHANGED,
     },
 )
@@ -93,7 +93,7 @@ def scorecard(
     if_none_match: Annotated[str | None, Header()] = None,  # noqa: ARG001 — for the OpenAPI schema
 ) -> Response:
     """Return a unit's scorecard: its self-scored, reviewed, agreed and council points."""
-    # This is the busiest route, so it avoids the slow dependencies `Asked` and `AskedFor`.
+    # This busiest route avoids the slow dependencies `CurrentLedger` and `RequestedCut`.
     answer = scorecards.scorecard(ledger_of(request), season, unit, as_of=as_of, valid_on=valid_on)
     answer = with_objections(ledger_of(request), answer)
     content = answer.model_dump_json(by_alias=True)  # serialise once, for the ETag and the body
@@ -107,14 +107,14 @@ def scorecard(
     "/units/{unit}/scorecard/explanation",
     operation_id="explanation",
     summary="Vì sao có những điểm này",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def explanation(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
     unit: Unit,
-    cut: AskedFor,
+    cut: RequestedCut,
     criterion: Annotated[Code | None, Query(description="Chỉ một tiêu chí.")] = None,
 ) -> Explanation:
     """Explain a unit's score: return the points of each criterion and the events behind them."""
@@ -126,10 +126,10 @@ def explanation(
     "/units/{unit}/eligibility",
     operation_id="eligibility",
     summary="Đơn vị được xét danh hiệu nào, vì sao",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def eligibility(
-    ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, unit: Unit, cut: RequestedCut
 ) -> Eligibility:
     """Return whether a unit is eligible for each award, with the reasons, clauses and events."""
     answer = eligibilities.eligibility(ledger, season, unit, **cut._asdict())
@@ -140,10 +140,10 @@ def eligibility(
     "/units/{unit}/result",
     operation_id="unit_result",
     summary="Đơn vị được gì, vì sao không được mức cao hơn",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def result(
-    ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, unit: Unit, cut: RequestedCut
 ) -> UnitResult:
     """Return a unit's award outcome, and every reason why it misses the next higher award.
 
@@ -156,10 +156,15 @@ def result(
     "/units/{unit}/history",
     operation_id="history",
     summary="Mọi việc đã ghi về một đơn vị",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def history(
-    ledger: Asked, response: Response, season: Season, unit: Unit, cut: AskedFor, to: Sees
+    ledger: CurrentLedger,
+    response: Response,
+    season: Season,
+    unit: Unit,
+    cut: RequestedCut,
+    to: CurrentSeer,
 ) -> History:
     """Return every event about a unit in a season; only authorised readers see people's names."""
     answer = histories.history(ledger, season, unit, **cut._asdict(), to=to)
@@ -170,9 +175,11 @@ def history(
     "/awards",
     operation_id="awards",
     summary="Sổ khen thưởng: số lượng, từng đề nghị, điều trái quy định",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
-def awards(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> AwardRegister:
+def awards(
+    ledger: CurrentLedger, response: Response, season: Season, cut: RequestedCut
+) -> AwardRegister:
     """Return the season's award quotas, and each award with its history and rule violations."""
     answer = registers.award_register(ledger, season, **cut._asdict())
     return with_position_header(response, answer)
@@ -182,10 +189,10 @@ def awards(ledger: Asked, response: Response, season: Season, cut: AskedFor) -> 
     "/clusters/{cluster}/standings",
     operation_id="standings",
     summary="Bảng xếp hạng của cụm, khối",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def standings(
-    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, cluster: Cluster, cut: RequestedCut
 ) -> Standings:
     """Return the units of a cluster, ranked by their points."""
     answer = places.standings(ledger, season, cluster, **cut._asdict())
@@ -196,15 +203,15 @@ def standings(
     "/clusters/{cluster}/criteria/{group}/comparison",
     operation_id="criteria_comparison",
     summary="So sánh hai lần ban hành của một bộ tiêu chí",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def comparison(
-    ledger: Asked,
+    ledger: CurrentLedger,
     response: Response,
     season: Season,
     cluster: Cluster,
     group: Annotated[Code, Path(description="Mã nhóm tiêu chí.", examples=["CHUNG"])],
-    cut: AskedFor,
+    cut: RequestedCut,
     versions: Annotated[Versions, Depends(_versions)],
 ) -> Comparison:
     """Return the differences between two versions of a criteria set."""

@@ -1,14 +1,14 @@
-"""Routes for workbooks (bảng tính) that offices go on working with."""
+"""Routes that download results at a point in time (`cut`), or blank forms, as Excel files."""
 
 from datetime import date
 
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router
 from api.contract import Responses, errors
+from api.dependencies import CurrentLedger, RequestedCut, api_router
 from api.downloads import dated_name, download
 from api.routes.units import Cluster, Season, Unit
-from ledger.exports.workbooks.results import Results, cluster_results, season_results
+from ledger.exports.workbooks.results import ResultsWorkbook, cluster_results, season_results
 from ledger.exports.workbooks.self_score_form import SelfScoreForm, self_score_form
 from ledger.exports.workbooks.sheet import XLSX, workbook
 from ledger.questions.answer import Moment
@@ -34,9 +34,9 @@ _RESULTS = declared_workbook(
     response_class=Response,
     responses=_RESULTS,
 )
-def of_season(ledger: Asked, season: Season, cut: AskedFor) -> Response:
+def of_season(ledger: CurrentLedger, season: Season, cut: RequestedCut) -> Response:
     """Return the results of all clusters of a season in one workbook."""
-    return given_results(season_results(ledger, season, **cut._asdict()), cut, season)
+    return results_download(season_results(ledger, season, **cut._asdict()), cut, season)
 
 
 @router.get(
@@ -46,10 +46,12 @@ def of_season(ledger: Asked, season: Season, cut: AskedFor) -> Response:
     response_class=Response,
     responses=_RESULTS,
 )
-def of_cluster(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -> Response:
+def of_cluster(
+    ledger: CurrentLedger, season: Season, cluster: Cluster, cut: RequestedCut
+) -> Response:
     """Return the results of a cluster as a workbook."""
     results = cluster_results(ledger, season, cluster, **cut._asdict())
-    return given_results(results, cut, season, cluster)
+    return results_download(results, cut, season, cluster)
 
 
 @router.get(
@@ -59,18 +61,20 @@ def of_cluster(ledger: Asked, season: Season, cluster: Cluster, cut: AskedFor) -
     response_class=Response,
     responses=declared_workbook("Phiếu trống, theo bộ tiêu chí đang dùng cho đơn vị"),
 )
-def form_of_unit(ledger: Asked, season: Season, unit: Unit) -> Response:
+def form_of_unit(ledger: CurrentLedger, season: Season, unit: Unit) -> Response:
     """Return the empty self-scoring form of a unit, under the criteria that are issued now."""
-    return given_form(self_score_form(ledger, season, unit))
+    return self_score_form_download(self_score_form(ledger, season, unit))
 
 
-def given_results(results: Results, cut: tuple[Moment, date | None], *codes: str) -> Response:
-    """Return results as a file that is named after the season, and the cluster if it is of one."""
+def results_download(
+    results: ResultsWorkbook, cut: tuple[Moment, date | None], *codes: str
+) -> Response:
+    """Return results as a download named after `codes`: the season, and any cluster."""
     name = "-".join(["ket-qua-thi-dua", *codes])
     return download(results.workbook(), XLSX, dated_name(f"{name}.xlsx", *cut), results.as_of)
 
 
-def given_form(form: SelfScoreForm) -> Response:
+def self_score_form_download(form: SelfScoreForm) -> Response:
     """Return a self-scoring form as a file that is named after the season and the unit."""
     criteria = form.criteria
     name = f"phieu-tu-cham-{criteria.season}-{criteria.unit}.xlsx"

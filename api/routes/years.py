@@ -2,8 +2,8 @@
 
 from starlette.responses import Response
 
-from api.asking import Asked, AskedFor, api_router, with_position_header
-from api.contract import READ
+from api.contract import QUERY_ERRORS
+from api.dependencies import CurrentLedger, RequestedCut, api_router, with_position_header
 from api.routes.units import Cluster, Season
 from ledger.questions.working_year import year as years
 from ledger.questions.working_year.year import YearTold
@@ -15,10 +15,10 @@ router = api_router("/v1/seasons/{season}", "questions")
     "/clusters/{cluster}/year",
     operation_id="year",
     summary="Năm hoạt động của cụm, khối",
-    responses=READ,
+    responses=QUERY_ERRORS,
 )
 def year(
-    ledger: Asked, response: Response, season: Season, cluster: Cluster, cut: AskedFor
+    ledger: CurrentLedger, response: Response, season: Season, cluster: Cluster, cut: RequestedCut
 ) -> YearTold:
     """Return what a cluster did in a season, each act with its position."""
     answer = years.year(ledger, season, cluster, **cut._asdict())

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 from starlette.requests import Request, cookie_parser
 
-OWN = "__Host-"
+HOST_PREFIX = "__Host-"
 """Browsers take a cookie with this prefix only over TLS, for the very host that sets it."""
 
 
@@ -23,4 +23,6 @@ def own_cookies(request: Request) -> Mapping[str, str]:
         return request.cookies
     pairs = ";".join(request.headers.getlist("cookie")).split(";")
     # Starlette strips a no-break space before a name too; to a browser that name has no prefix.
-    return cookie_parser(";".join(pair for pair in pairs if pair.lstrip(" ").startswith(OWN)))
+    return cookie_parser(
+        ";".join(pair for pair in pairs if pair.lstrip(" ").startswith(HOST_PREFIX))
+    )

@@ -1,8 +1,9 @@
-"""The demo's issuer signs tokens for the demo's persons; `choosing.py` says where they count.
+"""Issue signed access tokens (JWT) for the demo's persons, without an identity provider.
 
 Such a token needs only the data directory, can name any person, and outlives an account. So an
 office's ledger refuses it once a public address is set, and in any request with signs of a proxy,
-unless THIDUA_ISSUER=demo and THIDUA_DEMO=1 are both set.
+unless THIDUA_ISSUER=demo and THIDUA_DEMO=1 are both set. `person_choosing.py` decides where these
+tokens are accepted.
 """
 
 import json
@@ -50,7 +51,7 @@ class DemoIssuer:
         }
         return jwt.encode(header, claims, self._key, algorithms=["Ed25519"])
 
-    def holding(self, kid: str | None) -> KeySet:
+    def key_set_for(self, kid: str | None) -> KeySet:
         """Return the public key."""
         del kid
         return self._public

@@ -4,7 +4,8 @@ from starlette.datastructures import URL
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.pages.rendering import Page, render
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from api.sign_in.cookies import over_tls, own_cookies
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import COOKIE, LIFE_SECONDS, SECURE_COOKIE, session_id
@@ -12,19 +13,19 @@ from ledger.kernel import patterns as re
 
 CALLBACK = "/sign-in/callback"
 """Where the provider of identities leads back to, after signing in and after signing out."""
-LEFT = "/sign-in?left=1"
+SIGNED_OUT_PATH = "/sign-in?left=1"
 
 _OUR_OWN = re.compile(r"/(?![/\\])[^\\\x00-\x20\x7f]*")
 
 
-def own_path(target: str) -> str:
-    r"""Return a redirect target if it is one of our own pages, else the start page.
+def safe_redirect_path(target: str) -> str:
+    r"""Return a redirect target if it is our own page outside /sign-in, else the start page.
 
     Browsers read a backslash as a slash and drop tabs and line breaks, so those are rejected.
 
-    >>> own_path("/seasons/2024?as_of=12"), own_path("//ke-gian.example"), own_path("/\\x")
+    >>> tuple(map(safe_redirect_path, ("/seasons/2024?as_of=12", "//ke-gian.example", "/\\x")))
     ('/seasons/2024?as_of=12', '/', '/')
-    >>> own_path("https://ke-gian.example"), own_path("/sign-in?to=/x")
+    >>> safe_redirect_path("https://ke-gian.example"), safe_redirect_path("/sign-in?to=/x")
     ('/', '/')
     """
     is_ours = _OUR_OWN.fullmatch(target) and not re.match(r"/sign-in(?=[/?#]|$)", target)
@@ -44,7 +45,7 @@ def enter(
         identity.sessions.end(earlier)
     browser = request.headers.get("user-agent", "")
     secure = over_tls(request)
-    answer = RedirectResponse(own_path(to), 303)
+    answer = RedirectResponse(safe_redirect_path(to), 303)
     answer.set_cookie(
         SECURE_COOKIE if secure else COOKIE,
         identity.sessions.begin(person, browser, chosen=chosen, id_token=id_token),
@@ -62,7 +63,7 @@ def leave(request: Request) -> Response:
     open_session = session_id(own_cookies(request))
     id_token = identity.sessions.end(open_session) if open_session else ""
     provider = identity.provider if id_token else None
-    logout_url = provider.leaving(id_token, callback(request)) if provider else None
+    logout_url = provider.sign_out_url(id_token, callback_url(request)) if provider else None
     answer: Response = RedirectResponse("/", 303)
     if provider and logout_url:
         # Our CSP forbids a form to redirect to another site, so a page leads there instead. The URL
@@ -76,10 +77,10 @@ def leave(request: Request) -> Response:
     return answer
 
 
-def callback(request: Request) -> str:
+def callback_url(request: Request) -> str:
     """Return the whole address to which the provider leads back."""
     identity: Identity = request.app.state.identity
-    return f"{identity.public or _asked_at(request.url)}{CALLBACK}"
+    return f"{identity.public_url or _asked_at(request.url)}{CALLBACK}"
 
 
 def _asked_at(url: URL) -> str:

@@ -13,9 +13,10 @@ from fastapi import APIRouter, Depends, Path
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked
-from api.bodies import Route
-from api.pages.rendering import Page, render
+from api.bodies import StrictBodyRoute
+from api.dependencies import CurrentLedger
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from api.sign_in.entrance import enter
 from api.sign_in.identity import Identity
 from api.sign_in.passwords import Typed, faults_of
@@ -26,8 +27,8 @@ from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Conflict, Faults, Refused, Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.operations.first_start.address import PATH, forget_used, opens
-from ledger.operations.first_start.first_sign_in import admitted_by, end_address
+from ledger.operations.first_start.address import PATH, forget_used_address, is_setup_secret
+from ledger.operations.first_start.first_sign_in import admins_admitted_by, end_address
 from ledger.operations.first_start.office_founding import found_office
 from ledger.operations.first_start.usual_bodies import (
     OFFICE_KINDS,
@@ -35,7 +36,7 @@ from ledger.operations.first_start.usual_bodies import (
     proposed_names,
 )
 
-router = APIRouter(prefix=PATH, include_in_schema=False, route_class=Route)
+router = APIRouter(prefix=PATH, include_in_schema=False, route_class=StrictBodyRoute)
 
 _WINDING_UP = timedelta(days=90)
 """For this long after New Year, suggest the previous year: most documents still concern it."""
@@ -48,13 +49,19 @@ _USED = (
 def _expect_unused(request: Request, ledger: Ledger, secret: str) -> None:
     """Raise Unknown unless `secret` is the one-time secret and the ledger is not yet founded."""
     identity: Identity = request.app.state.identity
-    if identity.data is None or not opens(ledger, identity.data, secret):
+    if identity.data_directory is None or not is_setup_secret(
+        ledger, identity.data_directory, secret
+    ):
         raise Unknown(_USED)
 
 
 def _administrators(request: Request, ledger: Ledger, secret: str) -> list[Actor]:
     identity: Identity = request.app.state.identity
-    return admitted_by(ledger, identity.data, secret) if identity.data else []
+    return (
+        admins_admitted_by(ledger, identity.data_directory, secret)
+        if identity.data_directory
+        else []
+    )
 
 
 async def _form_fields(request: Request) -> dict[str, str]:
@@ -64,7 +71,7 @@ async def _form_fields(request: Request) -> dict[str, str]:
 
 
 @router.get("/{secret}")
-def ask_office(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> Response:
+def ask_office(request: Request, ledger: CurrentLedger, secret: Annotated[str, Path()]) -> Response:
     """Return the form that asks which office this is, or which administrator signs in."""
     if admins := _administrators(request, ledger, secret):
         persons = dict.fromkeys(admin.person for admin in admins)
@@ -78,7 +85,7 @@ def ask_office(request: Request, ledger: Asked, secret: Annotated[str, Path()]) 
 @router.post("/{secret}")
 def found(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     secret: Annotated[str, Path()],
     typed: Annotated[dict[str, str], Depends(_form_fields)],
     step: Typed = "",
@@ -90,7 +97,7 @@ def found(
     for admin in _administrators(request, ledger, secret):
         if admin.person == typed.get("person"):
             invitation = local_accounts.invite(ledger, admin.person, by=admin)
-            end_address(request.app.state.identity.data)
+            end_address(request.app.state.identity.data_directory)
             return RedirectResponse(invitation.path, 303)
     _expect_unused(request, ledger, secret)
     faults = Faults()
@@ -114,7 +121,7 @@ def found(
         if isinstance(refused, Conflict) or ledger.journal.head()[0]:
             raise Unknown(_USED) from None
         return _page(request, "founding", typed, faults_of(refused))
-    forget_used(ledger, request.app.state.identity.data)
+    forget_used_address(ledger, request.app.state.identity.data_directory)
     return enter(request, person)
 
 

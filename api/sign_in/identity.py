@@ -1,7 +1,7 @@
 """Identity: the person who sends a request, known by a bearer token or a session.
 
 The request itself names the role in which the person acts. The ledger decides what a role may do.
-In the demo, a visitor may instead "choose" a person without credentials (see `choosing`).
+In the demo, a visitor may instead "choose" a person without credentials (see `person_choosing`).
 """
 
 from collections.abc import Callable, Sequence
@@ -11,12 +11,12 @@ from typing import NamedTuple
 from starlette.requests import Request
 
 from api.characters import UNSTORABLE
-from api.sign_in.choosing import Choosing, TokenReach
 from api.sign_in.demo_issuer import DemoIssuer, demo_issuer
 from api.sign_in.keys import keys_at
+from api.sign_in.person_choosing import ChoiceSettings, TokenReach
 from api.sign_in.provider import Provider
 from api.sign_in.sessions import BrowserSessions
-from api.sign_in.tokens import Issuer, Keys, Unauthenticated, proven
+from api.sign_in.tokens import Issuer, Keys, Unauthenticated, verified_subject
 from ledger.accounts.local_accounts import LOCAL
 from ledger.kernel.actors import ActingPass
 from ledger.kernel.bilingual import both
@@ -59,10 +59,10 @@ class Caller(NamedTuple):
 
     person: str
     by_session: bool
-    chosen: bool = False
-    """Whether the session began by choosing a person without credentials."""
-    reads: bool = False
-    """Whether they hold a role today, without which nobody may read."""
+    is_chosen: bool = False
+    """Whether the session, or the acting pass, stems from choosing a person without credentials."""
+    may_read: bool = False
+    """Whether they may read: a person who holds a role today, or a program with a valid pass."""
     acting_pass: ActingPass | None = None
 
 
@@ -79,7 +79,7 @@ class Identity:
         sessions: BrowserSessions,
         demo: DemoIssuer | None = None,
         *,
-        choosing: Choosing | None = None,
+        choosing: ChoiceSettings | None = None,
         public: str | None = None,
         provider: Provider | None = None,
         data: Path | None = None,
@@ -92,33 +92,33 @@ class Identity:
         self.issuers = tuple(issuers)
         self.sessions = sessions
         self.demo = demo
-        self.choosing = choosing or Choosing()
-        self.public = public
+        self.choosing = choosing or ChoiceSettings()
+        self.public_url = public
         self.provider = provider
-        self.data = data
+        self.data_directory = data
 
     @property
     def secure(self) -> bool:
-        """Return whether browsers reach the service over TLS, directly or through a proxy."""
-        return self.public is not None and self.public.startswith("https://")
+        """Return whether the configured public URL is https."""
+        return self.public_url is not None and self.public_url.startswith("https://")
 
-    def no_choice(self, request: Request, ledger: Ledger) -> str:
+    def choice_refusal(self, request: Request, ledger: Ledger) -> str:
         """Return why a request may not choose a person, in Vietnamese; empty if it may."""
         return self.choosing.refusal(request, ledger) if self.demo else NO_DEMO
 
     def has_choice_ended(self, caller: Caller | None, request: Request, ledger: Ledger) -> bool:
         """Return whether the caller's person was chosen, and the choice has ended since."""
-        if caller is None or not caller.chosen:
+        if caller is None or not caller.is_chosen:
             return False
         choosing = self.choosing
-        may_have_ended = self.demo is None or choosing.trial or choosing.barred
+        may_have_ended = self.demo is None or choosing.is_open_to_all or choosing.barred_reason
         if not may_have_ended and choosing.is_demo(ledger):
             return False
-        return self.no_choice(request, ledger) != ""
+        return self.choice_refusal(request, ledger) != ""
 
     def warning(self, ledger: Ledger) -> str:
-        """Return a warning for the operator if the demo's tokens open another ledger from afar."""
-        is_exposed = self.choosing.tokens == "ANYWHERE" and not self.choosing.is_demo(ledger)
+        """Return a warning if a ledger that is no demo accepts demo tokens from anywhere, or ""."""
+        is_exposed = self.choosing.reach == "ANYWHERE" and not self.choosing.is_demo(ledger)
         return mark_untranslated(_FROM_AFAR) if is_exposed else ""
 
     def person(self, ledger: Ledger, issuer: str, subject: str) -> str | None:
@@ -130,7 +130,7 @@ class Identity:
         if UNSTORABLE.search(subject):
             return None
         if self._is_demo(issuer):
-            return subject if accounts.opens_by_code(ledger, subject) else None
+            return subject if accounts.can_identify_by_code(ledger, subject) else None
         account = accounts.account_of(ledger, issuer, subject)
         return account.person if account else None
 
@@ -141,7 +141,7 @@ class Identity:
 
         Raises Unauthenticated for a demo token that may have reached an office's ledger from afar.
         """
-        if self._is_demo(issuer) and not self.choosing.takes_token(request, ledger):
+        if self._is_demo(issuer) and not self.choosing.accepts_demo_token(request, ledger):
             raise Unauthenticated(_NO_DEMO_TOKEN)
         return self.person(ledger, issuer, subject)
 
@@ -154,21 +154,21 @@ class Identity:
         session: str | None,
         person_behind: Callable[[str, str], str | None],
     ) -> Caller | None:
-        """Return the caller; None if the request has no credentials.
+        """Return the caller; None if the request has neither a token nor an open session.
 
         `person_behind` maps an issuer and a subject to a person. Raises Unauthenticated if the
-        credentials are invalid, and NotLinked if they are valid but match no person in the ledger.
+        token is invalid, and NotLinked if it is valid but matches no person in the ledger.
         """
         if authorization is not None:
             scheme, _, token = authorization.partition(" ")
             if scheme.lower() != "bearer" or not token.strip():
                 raise Unauthenticated(NOT_BEARER)
-            person = person_behind(*proven(token.strip(), self.issuers))
+            person = person_behind(*verified_subject(token.strip(), self.issuers))
             if person is None:
                 raise NotLinked(_NOT_LINKED)
             return Caller(person, by_session=False)
         holder = self.sessions.holder(session) if session else None
-        return Caller(holder.person, by_session=True, chosen=holder.chosen) if holder else None
+        return Caller(holder.person, by_session=True, is_chosen=holder.chosen) if holder else None
 
 
 def identity(settings: Settings) -> Identity:
@@ -233,14 +233,14 @@ def identity(settings: Settings) -> Identity:
     )
 
 
-def _choosing(settings: Settings) -> Choosing:
+def _choosing(settings: Settings) -> ChoiceSettings:
     """Return the settings for choosing a person while the demo's issuer is trusted."""
     obstacle = ""
     if settings.issuer or settings.host not in LOOPBACK:
         obstacle = _NOT_A_TRIAL
     elif settings.public_url:
         obstacle = _ISSUER_MISSING
-    return Choosing(settings.demo, obstacle, loopback_only=True, tokens=_token_reach(settings))
+    return ChoiceSettings(settings.demo, obstacle, loopback_only=True, reach=_token_reach(settings))
 
 
 def _token_reach(settings: Settings) -> TokenReach:

@@ -25,7 +25,7 @@ KEPT_SECONDS = 7 * 24 * 3600
 """How long the last good set stays in use while no newer one is available."""
 FETCH_SECONDS = 5
 """The time limit for a whole fetch."""
-SET_BYTES = 256 * 1024
+MAX_KEY_SET_BYTES = 256 * 1024
 
 OLD_KEYS = "không lấy được khóa mới, dùng tiếp bộ khóa cũ"
 
@@ -35,7 +35,7 @@ _MEMBERS = frozenset({"kty", "kid", "alg", "crv", "x", "y", "n", "e"})
 A shared secret (`k`) is not among them."""
 
 
-class KeysAway(Exception):  # noqa: N818 — the world, as DATABASE_AWAY
+class KeysUnavailable(Exception):  # noqa: N818 — an outage, not a program error
     """The issuer's keys are unavailable, so no token can be verified at present (503)."""
 
 
@@ -43,7 +43,7 @@ class IssuerKeys:
     """An issuer's keys, fetched again every two minutes and when a token names an unknown key.
 
     They are fetched at most once a minute, and sooner for a key that is new. If that fails, the
-    last good set stays in use. A request whose key is in the set never waits for a fetch.
+    last good set stays in use. A request whose key is in the set never waits for another's fetch.
     """
 
     def __init__(
@@ -55,37 +55,37 @@ class IssuerKeys:
         self._fetching = Lock()
         self._keys: KeySet | None = None
         self._read_at = self._tried_at = float("-inf")
-        self._why_not: Exception | None = None
-        self._lacked: dict[str | None, float] = {}
+        self._fetch_error: Exception | None = None
+        self._missing_at: dict[str | None, float] = {}
         """When the issuer's set was last found to lack a key."""
 
-    def holding(self, kid: str | None) -> KeySet:
+    def key_set_for(self, kid: str | None) -> KeySet:
         """Return the keys, refetching them if they are old or none has the id `kid`.
 
-        Raises KeysAway if there are no keys, if they are older than `KEPT_SECONDS`, or if `kid` is
-        unknown and the last fetch failed.
+        Raises KeysUnavailable if there are no keys, if they are older than `KEPT_SECONDS`, or if
+        `kid` is unknown and the last fetch failed.
         """
-        if self._due(kid) and self._fetching.acquire(blocking=not self._knows(kid)):
+        if self._is_fetch_due(kid) and self._fetching.acquire(blocking=not self._knows(kid)):
             try:
-                if self._due(kid):
+                if self._is_fetch_due(kid):
                     self._refetch(kid)
             finally:
                 self._fetching.release()
         keys = self._keys
         old = self._clock() - self._read_at >= KEPT_SECONDS
-        if keys is None or old or (self._why_not is not None and not self._knows(kid)):
-            raise KeysAway("chưa lấy được khóa của nơi cấp danh tính") from self._why_not
+        if keys is None or old or (self._fetch_error is not None and not self._knows(kid)):
+            raise KeysUnavailable("chưa lấy được khóa của nơi cấp danh tính") from self._fetch_error
         return keys
 
     def lagging(self) -> str | None:
-        """Return why the last fetch failed while an older set is in use; None: it did not."""
-        error = self._why_not
+        """Return why the last fetch failed, if an older key set is still held; else None."""
+        error = self._fetch_error
         return None if error is None or self._keys is None else str(error)
 
-    def _due(self, kid: str | None) -> bool:
+    def _is_fetch_due(self, kid: str | None) -> bool:
         now = self._clock()
         unknown = not self._knows(kid)
-        new = unknown and kid is not None and kid not in self._lacked
+        new = unknown and kid is not None and kid not in self._missing_at
         needs_fetch = now - self._read_at >= CACHE_SECONDS or unknown
         return needs_fetch and now - self._tried_at >= (NEW_KEY_SECONDS if new else REFETCH_SECONDS)
 
@@ -98,22 +98,22 @@ class IssuerKeys:
         try:
             keys = key_set(self._fetch())
         except (OSError, ValueError) as error:
-            self._why_not = error
+            self._fetch_error = error
             if self._keys is not None:
                 _LOGGER.warning("%s: %s", OLD_KEYS, error)
             return
         finally:
             self._tried_at = self._clock()  # the end: who waited meanwhile must not fetch again
         if not keys.keys:  # the issuer has withdrawn them all
-            self._keys, self._why_not = None, ValueError("bộ khóa không có khóa nào dùng được")
+            self._keys, self._fetch_error = None, ValueError("bộ khóa không có khóa nào dùng được")
             return
-        self._keys, self._read_at, self._why_not = keys, now, None
+        self._keys, self._read_at, self._fetch_error = keys, now, None
         recent = {
             key_id: lacked_at
-            for key_id, lacked_at in self._lacked.items()
+            for key_id, lacked_at in self._missing_at.items()
             if now - lacked_at < REFETCH_SECONDS
         }
-        self._lacked = recent if self._knows(kid) else {**recent, kid: now}
+        self._missing_at = recent if self._knows(kid) else {**recent, kid: now}
 
 
 _NO_SET = "nội dung không phải là một bộ khóa (JWK set)"
@@ -134,7 +134,7 @@ def key_set(content: bytes) -> KeySet:
 
 
 def _usable_key(member: object) -> Key | None:
-    """Return a public key that may verify signatures; None: it is another, or malformed."""
+    """Return a JWK as a public key; None if it is malformed or not meant for signatures."""
     if not isinstance(member, dict) or member.get("use", "sig") != "sig":
         return None
     # EdDSA is the older name of Ed25519 (RFC 9864), and a key may use another than its tokens.
@@ -187,4 +187,4 @@ def _answer(address: str, until: float) -> bytes | OSError:
         return OSError(_TOO_SLOW if time.monotonic() > until else f"không kết nối được: {error}")
     if answer.status != OK:
         return OSError(f"trả lời {answer.status}")
-    return answer.body if len(answer.body) <= SET_BYTES else OSError("bộ khóa quá lớn")
+    return answer.body if len(answer.body) <= MAX_KEY_SET_BYTES else OSError("bộ khóa quá lớn")

@@ -10,18 +10,19 @@ from fastapi import APIRouter, Form
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, By
-from api.bodies import Route
-from api.pages.rendering import Page, render
+from api.bodies import StrictBodyRoute
+from api.dependencies import By, CurrentLedger
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from api.sign_in.cookies import own_cookies
 from api.sign_in.sessions import session_id
 from ledger.accounts import sessions
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 
-router = APIRouter(prefix="/sessions", include_in_schema=False, route_class=Route)
+router = APIRouter(prefix="/sessions", include_in_schema=False, route_class=StrictBodyRoute)
 
 _BROWSERS = {
     "Edge": r"Edg(e|A|iOS)?/",
@@ -43,7 +44,7 @@ _SYSTEMS = {
 
 
 @router.get("")
-def listed(request: Request, ledger: Asked, by: By, ended: str = "") -> Response:
+def listed(request: Request, ledger: CurrentLedger, by: By, ended: str = "") -> Response:
     """Return the caller's open sessions; for an administrator, those of all others as well."""
     present = session_id(own_cookies(request))
     everybody = sessions.open_sessions(ledger) if _administers(ledger, by.person) else []
@@ -54,10 +55,13 @@ def listed(request: Request, ledger: Asked, by: By, ended: str = "") -> Response
         Page("Phiên đăng nhập"),
         own=sessions.open_sessions(ledger, by.person),
         others=others,
-        roles={p: at_work(ledger, p, ledger.today())[0] for p in {row.person for row in others}},
+        roles={
+            person: work_context(ledger, person, ledger.today())[0]
+            for person in {row.person for row in others}
+        },
         present=sessions.mark_of(present) if present else "",
         ended=bool(ended),
-        browser_said=browser_said,
+        browser_said=describe_browser,
         idle_hours=sessions.IDLE_HOURS,
         life_hours=sessions.LIFE_HOURS,
     )
@@ -66,7 +70,7 @@ def listed(request: Request, ledger: Asked, by: By, ended: str = "") -> Response
 @router.post("")
 def end(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     by: By,
     mark: Annotated[str, Form(max_length=64)] = "",
     all_others: Annotated[str, Form(max_length=1)] = "",
@@ -82,26 +86,28 @@ def end(
         marks = [mark]
     owner = None if _administers(ledger, by.person) else by.person
     for session_mark in marks:
-        sessions.end_marked(ledger, session_mark, owner)
+        sessions.end_by_mark(ledger, session_mark, owner)
     ledger.journal.wait_replicated()  # a repeated request finds none left, and writes nothing
     return RedirectResponse("/sessions?ended=1", 303)
 
 
-def browser_said(agent: str) -> str:
+def describe_browser(agent: str) -> str:
     """Return in plain words which browser it was, by the text that it sends.
 
-    >>> browser_said("Mozilla/5.0 (Windows NT 10.0) AppleWebKit/537.36 Chrome/140.0 Edg/140.0")
+    >>> describe_browser("Mozilla/5.0 (Windows NT 10.0) AppleWebKit/537.36 Chrome/140.0 Edg/140.0")
     'Edge trên Windows'
-    >>> browser_said("curl/8.0")
+    >>> describe_browser("curl/8.0")
     'trình duyệt khác'
     """
-    browser, system = (
-        next((name for name, sign in signs.items() if re.search(sign, agent)), "")
-        for signs in (_BROWSERS, _SYSTEMS)
-    )
-    return " trên ".join(filter(None, (browser or "trình duyệt khác", system)))
+    browser = _first_match(_BROWSERS, agent) or "trình duyệt khác"
+    system = _first_match(_SYSTEMS, agent)
+    return f"{browser} trên {system}" if system else browser
+
+
+def _first_match(patterns: dict[str, str], agent: str) -> str:
+    return next((name for name, pattern in patterns.items() if re.search(pattern, agent)), "")
 
 
 def _administers(ledger: Ledger, person: str) -> bool:
-    roles, _ = at_work(ledger, person, ledger.today())
+    roles, _ = work_context(ledger, person, ledger.today())
     return any(role.role is Role.ADMIN for role in roles)

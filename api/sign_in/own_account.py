@@ -10,20 +10,21 @@ from fastapi import APIRouter, Form
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, By
-from api.bodies import Route
+from api.bodies import StrictBodyRoute
+from api.dependencies import By, CurrentLedger
+from api.pages.current_page import Page
 from api.pages.qr_codes import qr_picture
-from api.pages.rendering import Page, render
+from api.pages.rendering import render
 from api.sign_in.entrance import enter
 from api.sign_in.passwords import Typed, faults_of
 from ledger.accounts import local_accounts, one_time_codes
-from ledger.accounts.guesses import TooSoon
 from ledger.accounts.passes.overview import own_passes, revoke_own
+from ledger.accounts.password_attempts import TooSoon
 from ledger.kernel.refusals import Refused
 from ledger.ledger import Ledger
 from ledger.mail import letters
 
-router = APIRouter(prefix="/account", include_in_schema=False, route_class=Route)
+router = APIRouter(prefix="/account", include_in_schema=False, route_class=StrictBodyRoute)
 
 _DONE = {
     "password": "Đã đổi mật khẩu. Các phiên khác của anh/chị đã kết thúc.",
@@ -40,7 +41,7 @@ _DONE = {
 
 
 @router.get("")
-def own(request: Request, ledger: Asked, by: By, done: str = "") -> Response:
+def own(request: Request, ledger: CurrentLedger, by: By, done: str = "") -> Response:
     """Return the page on one's own account."""
     return _page(request, ledger, by.person, done=_DONE.get(done, ""))
 
@@ -48,7 +49,7 @@ def own(request: Request, ledger: Asked, by: By, done: str = "") -> Response:
 @router.post("/password")
 def change(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     by: By,
     now: Typed = "",
     password: Typed = "",
@@ -71,7 +72,9 @@ def change(
 
 
 @router.post("/email")
-def email(request: Request, ledger: Asked, by: By, now: Typed = "", email: Typed = "") -> Response:
+def email(
+    request: Request, ledger: CurrentLedger, by: By, now: Typed = "", email: Typed = ""
+) -> Response:
     """Change the address for letters."""
     try:
         local_accounts.change_email(ledger, by.person, now=now, email=email)
@@ -81,16 +84,16 @@ def email(request: Request, ledger: Asked, by: By, now: Typed = "", email: Typed
 
 
 @router.post("/letters")
-def choose_letters(ledger: Asked, by: By, wanted: Typed = "") -> Response:
+def choose_letters(ledger: CurrentLedger, by: By, wanted: Typed = "") -> Response:
     """Stop the letters to this person, or send them again."""
-    letters.choose(ledger, by.person, wanted=bool(wanted))
+    letters.set_subscription(ledger, by.person, wanted=bool(wanted))
     return RedirectResponse(f"/account?done={'' if wanted else 'no-'}letters", 303)
 
 
 @router.post("/codes")
 def codes(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     by: By,
     now: Typed = "",
     key: Typed = "",
@@ -101,9 +104,9 @@ def codes(
     code_key = one_time_codes.read_key(key) or one_time_codes.new_key()
     try:
         if off:
-            local_accounts.ask_no_codes(ledger, by.person, now=now)
+            local_accounts.disable_codes(ledger, by.person, now=now)
         else:
-            local_accounts.ask_codes(ledger, by.person, now=now, key=code_key, code=code)
+            local_accounts.enable_codes(ledger, by.person, now=now, key=code_key, code=code)
     except (Refused, TooSoon) as answer:
         return _page(request, ledger, by.person, form="codes", answer=answer, key=code_key)
     return enter(request, by.person, f"/account?done={'no-' if off else ''}codes")
@@ -121,11 +124,11 @@ def _page(  # noqa: PLR0913 — what each of its forms gives back
     email: str | None = None,
     keep: tuple[int, ...] = (),
 ) -> Response:
-    account = local_accounts.own(ledger, person)
+    account = local_accounts.local_account_of(ledger, person)
     key = key or one_time_codes.new_key()
     context: dict[str, Any] = {"account": account, "done": done, "form": form, "faults": {}}
     context["email"] = local_accounts.email_of(ledger, person) if email is None else email
-    context["gets_letters"] = person not in letters.without_letters(ledger)
+    context["gets_letters"] = person not in letters.unsubscribed_persons(ledger)
     context["passes"] = [row for row in own_passes(ledger, person) if row.valid]
     context["keep"] = keep
     if isinstance(answer, Refused):
@@ -133,7 +136,7 @@ def _page(  # noqa: PLR0913 — what each of its forms gives back
     elif answer:
         context["faults"] = {"now": str(answer)}
     if account and account.name and not account.asks_codes:
-        address = one_time_codes.address(key, account.name)
+        address = one_time_codes.otpauth_url(key, account.name)
         context["picture"] = qr_picture(address)
         context |= {"key": one_time_codes.format_key(key), "address": address}
     status = {Refused: 422, TooSoon: 429}.get(type(answer), 200) if answer else 200

@@ -9,15 +9,16 @@ from fastapi import APIRouter, FastAPI, Query
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked
-from api.pages.rendering import Page, render
-from api.pages.starting.start import groups
+from api.dependencies import CurrentLedger
+from api.pages.current_page import Page
+from api.pages.rendering import render
+from api.pages.starting.start import seat_groups_of
 from api.problems import NotServed
-from api.sign_in import first_page, open_sessions, own_account, passwords, stopping_letters, unsent
-from api.sign_in.cookies import OWN, over_tls, own_cookies
-from api.sign_in.entrance import CALLBACK, LEFT, callback, enter, own_path
+from api.sign_in import first_page, open_sessions, own_account, passwords, unsent_form, unsubscribe
+from api.sign_in.cookies import HOST_PREFIX, over_tls, own_cookies
+from api.sign_in.entrance import CALLBACK, SIGNED_OUT_PATH, callback_url, enter, safe_redirect_path
 from api.sign_in.identity import Identity
-from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderAway
+from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderUnavailable
 from ledger.accounts import local_accounts
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import directory, names_now, people
@@ -38,37 +39,39 @@ To = Annotated[str, Query(max_length=8000)]
 def join(app: FastAPI) -> None:
     """Add the pages on signing in to an application."""
     app.router.routes += router.routes
-    for module in (first_page, passwords, own_account, open_sessions, unsent, stopping_letters):
+    for module in (first_page, passwords, own_account, open_sessions, unsent_form, unsubscribe):
         app.router.routes += module.router.routes
 
 
 @router.get("")
-def ask(request: Request, ledger: Asked, to: To = "/", left: str = "") -> Response:
+def ask(request: Request, ledger: CurrentLedger, to: To = "/", left: str = "") -> Response:
     """Return the sign-in page with the ways that this service offers."""
     return _page(request, ledger, to, done="Anh/chị đã đăng xuất." if left else "")
 
 
 @router.get("/provider")
-def begin(request: Request, ledger: Asked, to: To = "/", again: str = "") -> Response:
+def begin(request: Request, ledger: CurrentLedger, to: To = "/", again: str = "") -> Response:
     """Lead to the provider; `again`: to sign in as somebody else than is signed in there."""
-    to = own_path(to)
+    to = safe_redirect_path(to)
     attempt = Attempt.begin(to if len(to) <= _TO_LENGTH else "/")
     try:
-        provider_url = _provider(request).address(attempt, callback(request), again=bool(again))
-    except ProviderAway as away:
+        provider_url = _provider(request).sign_in_url(
+            attempt, callback_url(request), again=bool(again)
+        )
+    except ProviderUnavailable as away:
         return _page(request, ledger, to, wrong=str(away), status=503)
     answer = RedirectResponse(provider_url, 303)
-    _keep(request, answer, attempt.state, attempt.as_cookie(), ATTEMPT_SECONDS)
+    _set_attempt_cookie(request, answer, attempt.state, attempt.as_cookie(), ATTEMPT_SECONDS)
     return answer
 
 
 @router.get("/callback")
-def come_back(request: Request, ledger: Asked) -> Response:
+def come_back(request: Request, ledger: CurrentLedger) -> Response:
     """Begin the session of whom the provider signed in, and lead to the page asked for."""
     answer = request.query_params
     if not {"code", "error"} & answer.keys():  # from signing out there
-        return RedirectResponse(LEFT, 303)
-    cookie = _cookie(request, answer.get("state", ""))
+        return RedirectResponse(SIGNED_OUT_PATH, 303)
+    cookie = _attempt_cookie_name(request, answer.get("state", ""))
     attempt = Attempt.read(own_cookies(request).get(cookie, ""))
     if attempt is None or attempt.state != answer.get("state"):
         says = (
@@ -76,10 +79,10 @@ def come_back(request: Request, ledger: Asked) -> Response:
         )
         return _page(request, ledger, "/", wrong=says, status=400)
     try:
-        sign_in = _provider(request).signed_in(attempt, callback(request), answer)
+        sign_in = _provider(request).finish_sign_in(attempt, callback_url(request), answer)
     except NotSignedIn as error:
         response = _page(request, ledger, attempt.to, wrong=str(error), status=403)
-    except ProviderAway as away:
+    except ProviderUnavailable as away:
         response = _page(request, ledger, attempt.to, wrong=str(away), status=503)
     else:
         identity: Identity = request.app.state.identity
@@ -89,7 +92,7 @@ def come_back(request: Request, ledger: Asked) -> Response:
             response = _page(request, ledger, attempt.to, unlinked=account, status=403)
         else:
             response = enter(request, person, attempt.to, id_token=sign_in.id_token)
-    _keep(request, response, attempt.state, "", 0)
+    _set_attempt_cookie(request, response, attempt.state, "", 0)
     return response
 
 
@@ -105,7 +108,7 @@ def _page(
 ) -> Response:
     """Return the sign-in page, with status 401 if it replaces a protected page."""
     identity: Identity = request.app.state.identity
-    no_choice = identity.no_choice(request, ledger)
+    no_choice = identity.choice_refusal(request, ledger)
     season_list = None if no_choice else directory(ledger)
     names = names_now(ledger) if season_list else {}
     turned_away = getattr(request.state, "turned_away", False)
@@ -114,7 +117,7 @@ def _page(
         "sign_in/page.html",
         Page("Đăng nhập"),
         status=401 if turned_away else status,
-        to=own_path(to),
+        to=safe_redirect_path(to),
         turned_away=turned_away,
         done=done,
         wrong=wrong,
@@ -122,7 +125,7 @@ def _page(
         provider=identity.provider,
         passwords=local_accounts.in_use(ledger),
         closed=no_choice if identity.demo else "",
-        groups=groups(people(ledger), season_list, names) if season_list else (),
+        groups=seat_groups_of(people(ledger), season_list, names) if season_list else (),
     )
     if turned_away:
         response.headers["WWW-Authenticate"] = 'Bearer realm="thidua"'
@@ -138,14 +141,16 @@ def _provider(request: Request) -> Provider:
     return identity.provider
 
 
-def _keep(request: Request, answer: Response, state: str, attempt: str, seconds: int) -> None:
+def _set_attempt_cookie(
+    request: Request, answer: Response, state: str, attempt: str, seconds: int
+) -> None:
     """Store a sign-in attempt in a cookie; 0 `seconds` deletes it.
 
     Under TLS its path is `/`, as the `__Host-` prefix requires.
     """
     secure = over_tls(request)
     answer.set_cookie(
-        _cookie(request, state),
+        _attempt_cookie_name(request, state),
         attempt,
         max_age=seconds,
         path="/" if secure else CALLBACK,
@@ -155,6 +160,6 @@ def _keep(request: Request, answer: Response, state: str, attempt: str, seconds:
     )
 
 
-def _cookie(request: Request, state: str) -> str:
+def _attempt_cookie_name(request: Request, state: str) -> str:
     mark = "".join(c for c in state[:12] if c.isascii() and (c.isalnum() or c in "-_"))
-    return f"{OWN if over_tls(request) else ''}{_ATTEMPT}{mark}"
+    return f"{HOST_PREFIX if over_tls(request) else ''}{_ATTEMPT}{mark}"

@@ -10,18 +10,19 @@ from fastapi import APIRouter, Form, Path
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked
-from api.bodies import Route
-from api.pages.rendering import Page, render
+from api.bodies import StrictBodyRoute
+from api.dependencies import CurrentLedger
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from api.sign_in.cookies import over_tls
-from api.sign_in.entrance import enter, own_path
+from api.sign_in.entrance import enter, safe_redirect_path
 from ledger.accounts import local_accounts
-from ledger.accounts.guesses import KNOWN_DAYS, TooSoon
+from ledger.accounts.password_attempts import KNOWN_DAYS, TooSoon
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.ledger import Ledger
 from ledger.questions.organising.officials import official_called
 
-router = APIRouter(prefix="/sign-in", include_in_schema=False, route_class=Route)
+router = APIRouter(prefix="/sign-in", include_in_schema=False, route_class=StrictBodyRoute)
 
 Typed = Annotated[str, Form(max_length=1000)]
 """A field of these pages. It is never cut or cleaned: a password may begin with a space."""
@@ -49,7 +50,7 @@ def ask(request: Request, to: str = "/") -> Response:
 @router.post("/password")
 def sign_in(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     name: Typed = "",
     password: Typed = "",
     code: Typed = "",
@@ -57,7 +58,7 @@ def sign_in(
 ) -> Response:
     """Sign a person in; the answer never tells whether an account has that name."""
     try:
-        login = local_accounts.signed_in(
+        login = local_accounts.check_sign_in(
             ledger,
             name,
             password,
@@ -84,7 +85,7 @@ def sign_in(
 
 
 @router.get("/invitations/{secret}")
-def invited(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> Response:
+def invited(request: Request, ledger: CurrentLedger, secret: Annotated[str, Path()]) -> Response:
     """Return the form of an invitation. Unknown: it cannot be used any more."""
     account = local_accounts.invited_account(ledger, secret)
     if account is None:
@@ -98,7 +99,7 @@ def invited(request: Request, ledger: Asked, secret: Annotated[str, Path()]) -> 
 @router.post("/invitations/{secret}")
 def accept(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     secret: Annotated[str, Path()],
     name: Typed = "",
     password: Typed = "",
@@ -119,7 +120,8 @@ def accept(
         return _invitation(request, ledger, account, inputs, faults_of(refused))
     except TooSoon as soon:
         answer = _invitation(request, ledger, account, inputs, {"code": str(soon)})
-        answer.status_code, answer.headers["Retry-After"] = 429, str(soon.seconds)
+        answer.status_code = 429
+        answer.headers["Retry-After"] = str(soon.seconds)
         return answer
     if person is None:
         raise Unknown(_USED)
@@ -141,7 +143,7 @@ def _form(
         status=status,
         wrong=wrong,
         name=name,
-        to=own_path(to),
+        to=safe_redirect_path(to),
     )
 
 

@@ -26,8 +26,8 @@ from authlib.integrations.httpx_client import OAuth2Client
 from authlib.oidc.core import CodeIDToken
 from joserfc.errors import JoseError
 
-from api.sign_in.choosing import is_loopback
-from api.sign_in.keys import FETCH_SECONDS, IssuerKeys, KeysAway, fetch_in_time
+from api.sign_in.keys import FETCH_SECONDS, IssuerKeys, KeysUnavailable, fetch_in_time
+from api.sign_in.person_choosing import is_loopback
 from api.sign_in.tokens import (
     LEEWAY_SECONDS,
     SUBJECT_LENGTH,
@@ -49,16 +49,16 @@ _TO_BYTES = 3500
 _LOGGER = logging.getLogger("đăng nhập qua nơi cấp danh tính")
 
 
-class ProviderAway(Exception):  # noqa: N818 — the world, as KeysAway
+class ProviderUnavailable(Exception):  # noqa: N818 — an outage, not a program error
     """The provider does not answer, or not as OpenID Connect has it (503); in Vietnamese."""
 
 
-class NotSignedIn(Exception):  # noqa: N818 — an answer, as those of the ledger
+class NotSignedIn(Exception):  # noqa: N818 — an expected outcome, not a program error
     """The provider signed nobody in, or this sign-in was not begun here; in Vietnamese."""
 
 
 class Attempt(NamedTuple):
-    """One sign-in that has begun: what the provider's answer must fit, and where to go then."""
+    """A sign-in in progress: the secrets that the answer must fit, and the return URL (`to`)."""
 
     state: str
     nonce: str
@@ -77,7 +77,7 @@ class Attempt(NamedTuple):
 
     @classmethod
     def read(cls, cookie: str) -> Attempt | None:
-        """Return an attempt as a cookie has it; None if it is none."""
+        """Parse the value that `as_cookie` wrote; None if it is malformed."""
         parts = cookie.split("|")
         if len(parts) != len(cls._fields):
             return None
@@ -86,7 +86,7 @@ class Attempt(NamedTuple):
 
     def as_cookie(self) -> str:
         """Return the attempt for a cookie."""
-        return "|".join((*self[:3], quote(self.to)))
+        return "|".join((self.state, self.nonce, self.verifier, quote(self.to)))
 
 
 class ProviderSignIn(NamedTuple):
@@ -115,23 +115,23 @@ class Provider:
         """
         self.issuer = issuer
         self.keys = keys or IssuerKeys(
-            lambda: fetch_in_time(_safe(self._description()["jwks_uri"]))
+            lambda: fetch_in_time(_require_https(self._description()["jwks_uri"]))
         )
         self._client = client
         self._secret = secret
         self._clock = clock
-        self._described: tuple[float, Mapping[str, Any]] | None = None
-        _safe(issuer)
+        self._cached_description: tuple[float, Mapping[str, Any]] | None = None
+        _require_https(issuer)
 
     @property
     def host(self) -> str:
         """Return the name by which people know the provider's pages."""
         return urlsplit(self.issuer).hostname or self.issuer
 
-    def address(self, attempt: Attempt, callback: str, *, again: bool = False) -> str:
+    def sign_in_url(self, attempt: Attempt, callback: str, *, again: bool = False) -> str:
         """Return the provider's sign-in URL. `again` forces a login despite a session there."""
         description = self._usable_description()
-        with self._speaking(callback, description) as client:
+        with self._oauth_client(callback, description) as client:
             address, _ = client.create_authorization_url(
                 description["authorization_endpoint"],
                 state=attempt.state,
@@ -141,12 +141,12 @@ class Provider:
             )
         return str(address)
 
-    def signed_in(
+    def finish_sign_in(
         self, attempt: Attempt, callback: str, answer: Mapping[str, str]
     ) -> ProviderSignIn:
         """Finish a sign-in from the callback's query parameters, and return who signed in.
 
-        Raises NotSignedIn if nobody did, and ProviderAway if the provider is unavailable.
+        Raises NotSignedIn if nobody did, and ProviderUnavailable if the provider is unavailable.
         """
         if answer.get("error"):
             raise NotSignedIn(_refusal(answer["error"]))
@@ -159,15 +159,15 @@ class Provider:
             raise NotSignedIn(_refusal(str(error.error))) from error
         except (httpx2.HTTPError, OSError, ValueError) as error:
             _LOGGER.warning("không hỏi được nơi cấp thẻ: %s: %s", type(error).__name__, error)
-            raise ProviderAway(_AWAY) from error
+            raise ProviderUnavailable(_AWAY) from error
         id_token = token.get("id_token")
         if not isinstance(id_token, str):
             _LOGGER.warning("câu trả lời không có ID token")
             raise NotSignedIn("nơi cấp danh tính không gửi thẻ định danh (ID token)")
         return ProviderSignIn(self._subject(id_token, attempt.nonce, token), id_token)
 
-    def leaving(self, id_token: str, callback: str) -> str | None:
-        """Return where the browser goes to sign out at the provider; None if it has no such page.
+    def sign_out_url(self, id_token: str, callback: str) -> str | None:
+        """Return the provider's sign-out URL; None if it has no usable one, or is unavailable.
 
         The provider then leads back to `callback`.
         """
@@ -175,8 +175,8 @@ class Provider:
             end = self._usable_description().get("end_session_endpoint")
             if not isinstance(end, str):
                 return None
-            _safe(end)
-        except ProviderAway, ValueError:
+            _require_https(end)
+        except ProviderUnavailable, ValueError:
             return None  # signed out here in any case
         params = {"client_id": self._client, "post_logout_redirect_uri": callback}
         if len(id_token) <= HINT_LENGTH:
@@ -190,7 +190,7 @@ class Provider:
         decode them, so if the client is refused, try once more without the encoding.
         """
         description = self._usable_description()
-        with self._speaking(callback, description) as client:
+        with self._oauth_client(callback, description) as client:
             exchange: Callable[..., Mapping[str, Any]] = partial(
                 client.fetch_token,
                 description["token_endpoint"],
@@ -213,10 +213,9 @@ class Provider:
         """Return the person of an ID token that was made for this client and this attempt."""
         try:
             header, _ = unverified_parts(id_token)
+            issuer = Issuer(self.issuer, self._client, self.keys)
             claims = CodeIDToken(
-                dict(
-                    Issuer(self.issuer, self._client, self.keys).verified_claims(id_token, header)
-                ),
+                dict(issuer.verified_claims(id_token, header)),
                 dict(header),
                 {
                     "iss": {"essential": True, "value": self.issuer},
@@ -229,9 +228,9 @@ class Provider:
                 },
             )
             claims.validate(leeway=LEEWAY_SECONDS)
-        except KeysAway as error:
+        except KeysUnavailable as error:
             _LOGGER.warning("không lấy được khóa: %s", error.__cause__ or error)
-            raise ProviderAway(_AWAY) from error
+            raise ProviderUnavailable(_AWAY) from error
         except (JoseError, Unauthenticated) as error:
             _LOGGER.warning("ID token không dùng được: %s", error)
             raise NotSignedIn(
@@ -243,16 +242,13 @@ class Provider:
             raise NotSignedIn("thẻ định danh không ghi người được cấp (sub)")
         return Subject(self.issuer, subject)
 
-    def _speaking(self, callback: str, description: Mapping[str, Any]) -> OAuth2Client:
+    def _oauth_client(self, callback: str, description: Mapping[str, Any]) -> OAuth2Client:
         """Return an OAuth client that authenticates by a method the provider supports."""
         auth_methods = description.get(
             "token_endpoint_auth_methods_supported", ["client_secret_basic"]
         )
-        auth_method = (
-            "client_secret_post"
-            if "client_secret_basic" not in auth_methods
-            else "client_secret_basic"
-        )
+        has_basic = "client_secret_basic" in auth_methods
+        auth_method = "client_secret_basic" if has_basic else "client_secret_post"
         return OAuth2Client(
             self._client,
             self._secret,
@@ -261,19 +257,19 @@ class Provider:
             redirect_uri=callback,
             code_challenge_method="S256",
             timeout=FETCH_SECONDS,
-            verify=ssl.create_default_context(),  # the roots that `fetched` and letters trust
+            verify=ssl.create_default_context(),  # the same roots as for keys and email
         )
 
     def _usable_description(self) -> Mapping[str, Any]:
-        """Return the discovery document. Raises ProviderAway if there is no usable one."""
+        """Return the discovery document. Raises ProviderUnavailable if there is no usable one."""
         try:
             return self._description()
         except (OSError, ValueError) as error:
             _LOGGER.warning("không đọc được bản tự mô tả: %s", error)
-            raise ProviderAway(_AWAY) from error
+            raise ProviderUnavailable(_AWAY) from error
 
     def _description(self) -> Mapping[str, Any]:
-        now, cache = self._clock(), self._described
+        now, cache = self._clock(), self._cached_description
         if cache is not None and now - cache[0] < DESCRIPTION_SECONDS:
             return cache[1]
         try:
@@ -284,11 +280,11 @@ class Provider:
             if cache is None:
                 raise
             description = cache[1]
-        self._described = now, description
+        self._cached_description = now, description
         return description
 
 
-_NEEDED = {"authorization_endpoint", "token_endpoint", "jwks_uri"}
+_REQUIRED_ENDPOINTS = {"authorization_endpoint", "token_endpoint", "jwks_uri"}
 _AWAY = "chưa liên lạc được với nơi cấp danh tính của cơ quan; hãy thử lại sau ít phút"
 
 
@@ -303,15 +299,15 @@ def _refuses_client(error: Exception) -> bool:
 def _description(content: bytes, issuer: str) -> Mapping[str, Any]:
     """Parse a discovery document.
 
-    Raises ValueError if it names another issuer, or if an endpoint is missing or insecure.
+    Raises ValueError for another issuer, a missing endpoint, or an insecure sign-in or token URL.
     """
     description = json.loads(content)
     if not isinstance(description, dict) or description.get("issuer") != issuer:
         raise ValueError("nơi cấp danh tính tự xưng tên khác với THIDUA_ISSUER")
-    if lacking := _NEEDED - description.keys():
+    if lacking := _REQUIRED_ENDPOINTS - description.keys():
         raise ValueError(f"nơi cấp danh tính không nêu {', '.join(sorted(lacking))}")
-    _safe(description["authorization_endpoint"])
-    _safe(description["token_endpoint"])
+    _require_https(description["authorization_endpoint"])
+    _require_https(description["token_endpoint"])
     return description
 
 
@@ -327,7 +323,7 @@ def _refusal(error: str) -> str:
     )
 
 
-def _safe(address: object) -> str:
+def _require_https(address: object) -> str:
     """Return a URL unchanged. Raises ValueError unless it is https, or http on this machine."""
     if isinstance(address, str) and (
         urlsplit(address).scheme == "https"

@@ -1,14 +1,14 @@
-"""The sessions of browsers as the web sees them: a cookie with a random id."""
+"""Browser sessions: the cookie with a session's random id, and access to the stored sessions."""
 
 from collections.abc import Mapping
 
-from api.sign_in.cookies import OWN
+from api.sign_in.cookies import HOST_PREFIX
 from ledger.accounts import sessions
-from ledger.accounts.sessions import Holder
+from ledger.accounts.sessions import SessionHolder
 from ledger.ledger import Ledger
 
 COOKIE = "thidua-session"
-SECURE_COOKIE = f"{OWN}{COOKIE}"
+SECURE_COOKIE = f"{HOST_PREFIX}{COOKIE}"
 """Its name under https."""
 LIFE_SECONDS = sessions.LIFE_HOURS * 3600
 
@@ -28,7 +28,10 @@ class BrowserSessions:
     def begin(
         self, person: str, browser: str = "", *, chosen: bool = False, id_token: str = ""
     ) -> str:
-        """Return the id of a new session of a person; only its hash is stored."""
+        """Start a person's session and return its id; only the id's hash is stored.
+
+        `chosen` means that the person was picked in the demo, without credentials.
+        """
         return sessions.begin(
             self._served_ledger, person, browser, chosen=chosen, id_token=id_token
         )
@@ -37,7 +40,7 @@ class BrowserSessions:
         """Return the person of a session; None if it has ended or never existed."""
         return sessions.person_of(self._served_ledger, id)
 
-    def holder(self, id: str) -> Holder | None:  # noqa: A002 — the word that fits
+    def holder(self, id: str) -> SessionHolder | None:  # noqa: A002 — the word that fits
         """Return whose session it is; None if it has ended or never existed."""
         return sessions.holder_of(self._served_ledger, id)
 

@@ -45,10 +45,11 @@ the other headers it must stay below the 64 kB that the server reads of a reques
 SUBJECT_LENGTH = 255
 """The longest `sub` (OpenID Connect Core, section 2)."""
 
-BELIEVED_MOST = 10_000
+MOST_CACHED_TOKENS = 10_000
 """How many verified tokens are cached, so that not every request verifies a signature."""
 
 _CHECKED_CLAIMS = ("aud", "exp", "nbf", "iat")
+_ACCESS_TOKEN_KINDS = frozenset({"bearer", "access", "at+jwt"})
 _ONLY_IN_ID_TOKENS = ("nonce", "at_hash", "c_hash", "s_hash")
 _FOR_SIGN_IN = (
     "đây là thẻ định danh (ID token), không phải thẻ truy cập; chương trình gọi phải gửi "
@@ -67,7 +68,7 @@ class Subject(NamedTuple):
     subject: str
 
 
-class _Believed(NamedTuple):
+class _VerifiedToken(NamedTuple):
     """The cache entry of a verified token, with the keys that verified it."""
 
     subject: Subject
@@ -79,7 +80,7 @@ class _Believed(NamedTuple):
 class Keys(Protocol):
     """Where an issuer's keys come from."""
 
-    def holding(self, kid: str | None) -> KeySet:
+    def key_set_for(self, kid: str | None) -> KeySet:
         """Return the keys, if possible with one of that id."""
 
 
@@ -107,13 +108,13 @@ class Issuer:
         self._audience = audience
         self._keys = keys
         self._clock = clock
-        self._believed: dict[bytes, _Believed] = {}
+        self._verified: dict[bytes, _VerifiedToken] = {}
 
-    def subject(self, token: str, header: Mapping[str, Any]) -> Subject:
+    def verify(self, token: str, header: Mapping[str, Any]) -> Subject:
         """Verify a token and return its subject. Raises Unauthenticated if it is invalid."""
         kid = header.get("kid")
         # Taken before the signature is verified: if new keys come meanwhile, it is verified again.
-        keys = self._keys.holding(kid) if isinstance(kid, str | None) else None
+        keys = self._keys.key_set_for(kid) if isinstance(kid, str | None) else None
         claims = self.verified_claims(token, header)
         _refuse_other_kinds(header, claims)
         self._check_audience_and_times(claims)
@@ -122,26 +123,26 @@ class Issuer:
             raise Unauthenticated("thẻ không ghi người được cấp (sub)")
         if len(subject) > SUBJECT_LENGTH:
             raise Unauthenticated(f"người được cấp (sub) dài quá {SUBJECT_LENGTH} ký tự")
-        entry = _Believed(Subject(self.name, subject), kid, keys, claims["exp"])
-        if len(self._believed) >= BELIEVED_MOST:
-            self._believed = {}
-        self._believed[_mark(token)] = entry
+        entry = _VerifiedToken(Subject(self.name, subject), kid, keys, claims["exp"])
+        if len(self._verified) >= MOST_CACHED_TOKENS:
+            self._verified = {}
+        self._verified[_cache_key(token)] = entry
         return entry.subject
 
-    def again(self, token: str) -> Subject | None:
+    def cached_subject(self, token: str) -> Subject | None:
         """Return the person of a token that was verified before; None if it must be verified now.
 
         Its signature and claims cannot have changed. So this checks only its expiry, and whether
         the issuer's keys are still those that it was verified with.
         """
-        entry = self._believed.get(_mark(token))
-        if entry is None or self._keys.holding(entry.kid) is not entry.keys:
+        entry = self._verified.get(_cache_key(token))
+        if entry is None or self._keys.key_set_for(entry.kid) is not entry.keys:
             return None
         return entry.subject if self._clock() < entry.expires + LEEWAY_SECONDS else None
 
     def ready(self) -> None:
-        """Check that its keys are available; otherwise raise the error of `holding`."""
-        self._keys.holding(None)
+        """Check that its keys are available; otherwise raise the error of `key_set_for`."""
+        self._keys.key_set_for(None)
 
     def lagging(self) -> str | None:
         """Return why newer keys are unavailable while older ones are in use; else None."""
@@ -156,7 +157,7 @@ class Issuer:
             raise Unauthenticated("mã khóa của thẻ (kid) không phải là chữ")
         keys = [
             key
-            for key in self._keys.holding(kid)
+            for key in self._keys.key_set_for(kid)
             if kid in {None, key.kid} and _REGISTRY.filter_algorithms(key, [header["alg"]])
         ]
         if not keys:
@@ -204,10 +205,10 @@ class Issuer:
         )
 
 
-def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
+def verified_subject(token: str, issuers: Sequence[Issuer]) -> Subject:
     """Return a token's subject. Raises Unauthenticated unless it is valid for a trusted issuer."""
     for issuer in issuers:
-        if (subject := issuer.again(token)) is not None:
+        if (subject := issuer.cached_subject(token)) is not None:
             return subject
     header, claims = unverified_parts(token)
     _refuse_other_algorithms(header)
@@ -215,7 +216,7 @@ def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
         raise Unauthenticated("thẻ không phải là thẻ truy cập (typ)")
     for issuer in issuers:
         if issuer.name == claims.get("iss"):
-            return issuer.subject(token, header)
+            return issuer.verify(token, header)
     raise Unauthenticated(
         "thẻ không do nơi cấp danh tính được tin cậy cấp: phần nơi cấp (iss) phải đúng từng ký tự "
         "như THIDUA_ISSUER"
@@ -224,7 +225,7 @@ def proven(token: str, issuers: Sequence[Issuer]) -> Subject:
     )
 
 
-def _mark(token: str) -> bytes:
+def _cache_key(token: str) -> bytes:
     """Return a token's cache key: its hash, so that the token itself is never stored."""
     return sha256(token.encode()).digest()
 
@@ -253,11 +254,7 @@ def _refuse_other_kinds(header: Mapping[str, Any], claims: Mapping[str, Any]) ->
     Auth0; those are known by claims that only such tokens have.
     """
     declared_type = claims.get("typ", claims.get("token_use"))
-    if isinstance(declared_type, str) and declared_type.lower() not in {
-        "bearer",
-        "access",
-        "at+jwt",
-    }:
+    if isinstance(declared_type, str) and declared_type.lower() not in _ACCESS_TOKEN_KINDS:
         other = f"thẻ loại «{declared_type[:20]}» không phải là thẻ truy cập"
         raise Unauthenticated(_FOR_SIGN_IN if declared_type.lower() == "id" else other)
     if declared_type is not None or _type(header) in TYPES:
@@ -269,14 +266,14 @@ def _refuse_other_kinds(header: Mapping[str, Any], claims: Mapping[str, Any]) ->
     has_scope = (
         "scope" in claims or "scp" in claims or (client is not None and not client_is_only_audience)
     )
-    if not has_scope and not _of_a_program(claims):
+    if not has_scope and not _is_client_credentials_token(claims):
         raise Unauthenticated(
             "không phân biệt được thẻ này với thẻ định danh (ID token): hãy cho nơi cấp danh tính "
             "ghi loại at+jwt vào phần đầu của thẻ truy cập (RFC 9068), hoặc ghi phạm vi (scope)"
         )
 
 
-def _of_a_program(claims: Mapping[str, Any]) -> bool:
+def _is_client_credentials_token(claims: Mapping[str, Any]) -> bool:
     """Return whether a token without a scope is an access token that a program got for itself.
 
     Entra writes `azpacr` (version 2) or `appidacr` (version 1), how the client proved itself, and
@@ -288,9 +285,8 @@ def _of_a_program(claims: Mapping[str, Any]) -> bool:
     if claims.get("gty") == "client-credentials":
         return True
     client, audience = claims.get("appid"), claims.get("aud")
-    return client is not None and client not in (
-        audience if isinstance(audience, list) else [audience]
-    )
+    audiences = audience if isinstance(audience, list) else [audience]
+    return client is not None and client not in audiences
 
 
 def unverified_parts(token: str) -> tuple[Mapping[str, Any], Mapping[str, Any]]:

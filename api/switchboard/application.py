@@ -8,7 +8,7 @@ fault reported to the operator, and a "part" is a component that can fail, such 
 import time
 from asyncio import wait_for, wrap_future
 from base64 import b64encode
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from hashlib import sha256
@@ -22,7 +22,7 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from api.exchange import AbsoluteForm
+from api.conditional_requests import AbsoluteForm
 from api.heavy_work import OPENING, RETRY_SECONDS, within_share
 from api.incidents import Incidents
 from api.metrics import NO_ROUTE, Metrics
@@ -30,20 +30,29 @@ from api.overview.application import operator_app
 from api.problems import NotServed, problem, problem_response
 from api.routes import acts
 from api.sign_in.identity import LOOPBACK
-from api.switchboard.ledgers import Limits, NotOpened, OpenLedgers, Slot, about, not_opened
-from api.switchboard.own_host import OfRegister, SharedParts, healthz, own_host
-from api.switchboard.rounds import Rounds
-from ledger.operations.bootstrap import CannotRun, speaking_of
-from ledger.operations.health import HANGING_SECONDS, ServicePart
-from ledger.operations.hosting.inheriting import host_of
+from api.switchboard.ledgers import (
+    Limits,
+    NotOpened,
+    OpenLedgers,
+    Slot,
+    incident_name,
+    opening_incident_name,
+)
+from api.switchboard.own_host import RegisterMetrics, SharedParts, healthz, own_host
+from api.switchboard.scheduler import JobScheduler
+from ledger.operations.bootstrap import CannotRun, warning_about
+from ledger.operations.health import CHECK_TIMEOUT_SECONDS, Faults, ServicePart
+from ledger.operations.hosting.ledger_settings import host_of
 from ledger.operations.hosting.listing import HOST
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.state import HIDDEN_PARTS, NOT_SERVED, states_of
 
 CONNECTIONS = 80
 """The limit on database connections, for all processes of one service together."""
-_FOR_ROUNDS, _FEWEST = 12, 8
+_CONNECTIONS_FOR_JOBS, _FEWEST_CONNECTIONS = 12, 8
 
+# In English: no ledger has this address; the ledger cannot be opened for now; too many requests
+# wait, or the ledger's database does not answer.
 _UNKNOWN = "Không có sổ nào ở địa chỉ này. Hãy xem lại địa chỉ."
 _NOT_OPENED = "Sổ này tạm thời chưa mở được. Hãy thử lại sau ít phút, hoặc báo nơi vận hành."
 _CROWDED = "quá nhiều yêu cầu đang chờ, hoặc cơ sở dữ liệu của sổ không trả lời"
@@ -71,13 +80,21 @@ _HEADERS = {
 
 def limits_of(processes: int, *, first: bool) -> Limits:
     """Return the limits of one of a service's processes; the first does the background work."""
-    share = max((CONNECTIONS - _FOR_ROUNDS) // processes, _FEWEST)
-    return Limits(connections=share + _FOR_ROUNDS * first)
+    share = max((CONNECTIONS - _CONNECTIONS_FOR_JOBS) // processes, _FEWEST_CONNECTIONS)
+    return Limits(connections=share + _CONNECTIONS_FOR_JOBS if first else share)
 
 
-def _is_bound(host: str, scope: Scope) -> bool:
+def _without_port(host_header: str) -> str:
+    """Return the name or address in a Host header, such as `::1` for `[::1]:8000`."""
+    if host_header.startswith("["):
+        return host_header[1:].partition("]")[0]
+    return host_header.partition(":")[0]
+
+
+def _is_server_address(host: str, scope: Scope) -> bool:
     """Return whether a host is the numeric address at which the request arrived."""
-    return host == (scope.get("server") or "?")[0] and not HOST.fullmatch(host)
+    server_address, *_port = scope.get("server") or ("?",)
+    return host == server_address and not HOST.fullmatch(host)  # `HOST` matches domain names
 
 
 class Switchboard:
@@ -102,39 +119,44 @@ class Switchboard:
         with suppress(OSError):
             register.names()  # from now on it can tell a vanished directory from an empty one
         service = register.service
-        self._register, self._parts = register, SharedParts(register)
-        self._own_names = {host_of(service), service.host, *LOOPBACK, ""}
-        self._metrics = Metrics(lambda: None, collector=OfRegister(register, self._parts))
+        self._register = register
+        self._parts = SharedParts(register)
+        self._own_names = {host_of(service), service.host, *LOOPBACK, ""}  # "": no Host header
+        self._metrics = Metrics(lambda: None, collector=RegisterMetrics(register, self._parts))
         self.incidents = incidents or Incidents(self._faults, clean=service.without_secrets)
         self.ledgers = OpenLedgers(register, self.incidents, self._metrics, limits)
-        self._rounds = None if incidents else Rounds(self.ledgers)
-        self._own = own_host(register, self._parts, self._metrics, operator(register))
+        self._rounds = None if incidents else JobScheduler(self.ledgers)
+        self._own_host_app = own_host(register, self._parts, self._metrics, operator(register))
         self._app = AbsoluteForm(self._by_host)
-        self._looking, self._searching = ThreadPoolExecutor(8), ThreadPoolExecutor(1)
-        self._entered, self._was_unwell = ExitStack(), False
+        self._lookup_threads = ThreadPoolExecutor(8)
+        self._search_thread = ThreadPoolExecutor(1)
+        self._exit_stack = ExitStack()
+        self._had_shared_fault = False
 
     def __enter__(self) -> Self:
         """Start the threads of the process; no ledger is opened yet."""
-        for part in (self.incidents, self.ledgers, self._rounds):
-            if part is not None:
-                self._entered.enter_context(part)
+        for component in (self.incidents, self.ledgers, self._rounds):
+            if component is not None:
+                self._exit_stack.enter_context(component)
         return self
 
     def __exit__(self, *_: object) -> None:
         """Bring the transparency logs up to date, and close all ledgers."""
-        for threads in (self._looking, self._searching):
+        for threads in (self._lookup_threads, self._search_thread):
             threads.shutdown(wait=False)
-        self._entered.close()
+        self._exit_stack.close()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Answer a request."""
-        await (self._app if scope["type"] == "http" else self._own)(scope, receive, send)
+        app: ASGIApp = self._app if scope["type"] == "http" else self._own_host_app
+        await app(scope, receive, send)
 
     async def _by_host(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Route a request by its Host header, to the operator's application or to a ledger."""
         header = Headers(scope=scope).get("host", "").lower()
-        host = header[1:].partition("]")[0] if header[:1] == "[" else header.partition(":")[0]
-        if host.removesuffix(".") in self._own_names or _is_bound(host, scope):
-            return await self._own(scope, receive, send)
+        host = _without_port(header)
+        if host.removesuffix(".") in self._own_names or _is_server_address(host, scope):
+            return await self._own_host_app(scope, receive, send)
         try:
             slot = await self._slot_at(header)
         except CannotRun, OSError:
@@ -142,51 +164,55 @@ class Switchboard:
         if slot is None:
             return await self._refuse(scope, receive, send, 404, _UNKNOWN)
         if scope["path"] == "/healthz":
-            return await (await healthz(Request(scope)))(scope, receive, send)
+            response = await healthz(Request(scope))
+            return await response(scope, receive, send)
         return await self._serve(slot, scope, receive, send)
 
     async def _slot_at(self, host: str) -> Slot | None:
-        """Return the slot of a host's ledger, read in a thread: the directory may hang."""
+        """Return the slot of a host's ledger, or None if no ledger has this host."""
 
-        def find(name_at: Callable[[str], str | None]) -> Slot | None:
-            return self.ledgers.slot(name) if (name := name_at(host)) else None
+        async def look_up(
+            threads: ThreadPoolExecutor, name_for_host: Callable[[str], str | None]
+        ) -> Slot | None:
+            def find_slot() -> Slot | None:
+                return self.ledgers.slot(name) if (name := name_for_host(host)) else None
 
-        # An unknown host costs a look at every ledger's file; other requests must not wait.
-        register = self._register
-        for threads, lookup in (
-            (self._looking, register.known_at),
-            (self._searching, register.name_at),
-        ):
-            if slot := await wait_for(wrap_future(threads.submit(find, lookup)), HANGING_SECONDS):
-                return slot
-        return None
+            # In a thread and with a timeout, because the register's directory may hang.
+            return await wait_for(wrap_future(threads.submit(find_slot)), CHECK_TIMEOUT_SECONDS)
+
+        if slot := await look_up(self._lookup_threads, self._register.cached_name_for_host):
+            return slot
+        # A search reads every ledger's file. It has its own thread, so known hosts do not wait.
+        return await look_up(self._search_thread, self._register.name_for_host)
 
     async def _serve(self, slot: Slot, scope: Scope, receive: Receive, send: Send) -> None:
         self._metrics.count_for_ledger(slot.listing.name)
         try:
-            with self.ledgers.using(slot), speaking_of(slot.listing.name):
+            with self.ledgers.using(slot), warning_about(slot.listing.name):
                 app = await self._open_app(slot)
+                # A ledger's "share" is its quota of this process's work queues.
                 await within_share(slot.share, app, scope, receive, send)
         except NotOpened:
             await self._refuse(scope, receive, send, 503, _NOT_OPENED)
-        except NotServed as busy:
-            self.incidents.report(about(slot.listing.name, "quá tải"), lambda: _CROWDED)
+        except NotServed as busy:  # the incident's name means "overloaded"
+            self.incidents.report(incident_name(slot.listing.name, "quá tải"), lambda: _CROWDED)
             await self._refuse(scope, receive, send, 503, busy.detail)
 
     async def _open_app(self, slot: Slot) -> ASGIApp:
-        """Return a ledger's application; opening it takes no thread that others need."""
+        """Return a ledger's application, opening it if needed; queueing holds no thread."""
         if slot.app is not None:
             return slot.app
         if time.monotonic() < slot.retry_at:
             raise NotOpened
-        with await OPENING.take(slot.share):
+        with await OPENING.take(slot.share):  # a queue that limits how many open at once
             return await to_thread.run_sync(self.ledgers.open, slot)
 
     async def _refuse(
         self, scope: Scope, receive: Receive, send: Send, status: int, says: str
     ) -> None:
         """Answer without a ledger: a plain page for a browser, a problem for a program."""
-        headers = _HEADERS | ({"Retry-After": str(RETRY_SECONDS)} if says != _UNKNOWN else {})
+        is_temporary = says != _UNKNOWN
+        headers = _HEADERS | ({"Retry-After": str(RETRY_SECONDS)} if is_temporary else {})
         answer: Response = problem_response(problem(status, says), headers)
         if "text/html" in Headers(scope=scope).get("accept", ""):
             answer = HTMLResponse(_PAGE.format(_STYLE, escape(says)), status, headers)
@@ -194,33 +220,54 @@ class Switchboard:
         await answer(scope, receive, send)
 
     def _faults(self) -> dict[str, str]:
-        """Return the causes of current incidents by name; a shared fault hides per-ledger ones."""
-        if shared_faults := self._parts.faults():  # no other incident is known to be over
-            self._was_unwell = True
-            return dict.fromkeys(self.incidents.unwell(), "") | shared_faults
-        if self._was_unwell and self._rounds:
-            self._rounds.catch_up()
-        self._was_unwell = False
+        """Return the cause of each current incident, by the incident's name.
+
+        `Incidents` polls this, and ends an incident once its name is missing from the result.
+        """
+        if shared_faults := self._parts.faults():
+            self._had_shared_fault = True
+            # While a part that all ledgers share is failing, no other incident is known to be over.
+            return dict.fromkeys(self.incidents.failing_parts(), "") | shared_faults
+        if self._had_shared_fault and self._rounds:
+            self._rounds.catch_up()  # the shared fault is over: run every ledger's log job now
+        self._had_shared_fault = False
         causes = self.ledgers.faults() | (self._rounds.faults() if self._rounds else {})
-        lasting = self.incidents.unwell()
-        of_ledgers = self._parts.of_ledgers()
-        # A request may know more than the last survey, so an incident ends only after a new look.
-        ending = [
-            name
-            for name, faults in of_ledgers.items()
-            if any(about(name, p.value) in lasting for p in HIDDEN_PARTS if p not in faults)
-        ]
-        if ending:
-            with suppress(CannotRun, OSError):  # the next look at the shared parts tells
-                of_ledgers |= {s.name: s.unwell for s in states_of(self._register, ending)}
-        for name, faults in of_ledgers.items():
+        open_incidents = self.incidents.failing_parts()
+        for name, faults in self._faults_by_ledger(open_incidents).items():
             if faults.keys() == {ServicePart.CHECKPOINT} and self._rounds:
-                self._rounds.catch_up(name)  # its events wait for no known reason
+                self._rounds.catch_up(name)  # events wait to be signed, but nothing else is wrong
             for part, cause in faults.items():
-                # Report each cause once: a failure to open is already reported by the attempt.
-                at_opening = cause == NOT_SERVED or not_opened(name) in causes
-                if part is ServicePart.KEYS:  # a process that has the key may still be recording
-                    at_opening = name not in self.ledgers.ever_checked
-                if (incident := about(name, part.value)) in lasting or not at_opening:
+                incident = incident_name(name, part.value)
+                is_duplicate = self._is_failure_to_open(name, part, cause, causes)
+                if incident in open_incidents or not is_duplicate:
                     causes[incident] = cause
         return causes
+
+    def _faults_by_ledger(self, open_incidents: Container[str]) -> dict[str, Faults]:
+        """Return each ledger's failing parts, from the last periodic survey of all ledgers.
+
+        That survey may have read only files, and so missed a fault in `HIDDEN_PARTS`, which takes a
+        query to find. A ledger is therefore checked again before such an incident ends.
+        """
+        faults_by_ledger = self._parts.faults_by_ledger()
+        names_to_recheck = []
+        for name, faults in faults_by_ledger.items():
+            seemingly_sound_parts = (part for part in HIDDEN_PARTS if part not in faults)
+            if any(
+                incident_name(name, part.value) in open_incidents for part in seemingly_sound_parts
+            ):
+                names_to_recheck.append(name)
+        if names_to_recheck:
+            with suppress(CannotRun, OSError):  # the next check of the shared parts reports it
+                states = states_of(self._register, names_to_recheck)
+                faults_by_ledger |= {state.name: state.faults_by_part for state in states}
+        return faults_by_ledger
+
+    def _is_failure_to_open(
+        self, name: str, part: ServicePart, cause: str, current_incidents: Container[str]
+    ) -> bool:
+        """Return whether a fault is one that the attempt to open the ledger reports already."""
+        if part is ServicePart.KEYS:
+            # Once a check has passed, the process holds the key and may still be recording.
+            return name not in self.ledgers.ever_checked
+        return cause == NOT_SERVED or opening_incident_name(name) in current_incidents

@@ -21,13 +21,13 @@ from api.incidents import Cause, Incidents
 from api.metrics import Metrics
 from api.opening import ServedLedger, believed, why_not_opened
 from ledger.journal.server.connection_budget import BUDGET
-from ledger.operations.bootstrap import Addresses, CannotRun, keyring, log_directory, speaking_of
-from ledger.operations.first_start.address import forget_used
+from ledger.operations.bootstrap import Addresses, CannotRun, keyring, log_directory, warning_about
+from ledger.operations.first_start.address import forget_used_address
 from ledger.operations.hosting.listing import Listing
 from ledger.operations.hosting.not_served import note_not_served
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.upgraded import upgraded_addresses
-from ledger.operations.troubles import lost_database
+from ledger.operations.troubles import lost_database_advice
 from ledger.proofs.signing.keys import APP, KeyUnusable
 from ledger.settings import Settings
 
@@ -37,7 +37,7 @@ class Limits(NamedTuple):
 
     connections: int = 80
     """For all ledgers together."""
-    open: int = 40
+    most_open: int = 40
     """With more open ledgers than this, the least recently used are closed."""
     idle: float = 600.0
     """An unused ledger is closed after this time. A passed check stays valid for as long."""
@@ -58,18 +58,22 @@ class CheckedLedger(NamedTuple):
     """A ledger that has passed the checks of a service's start, and when it did."""
 
     settings: Settings
-    where: Addresses
+    addresses: Addresses
     has_log: bool
-    at: float
+    checked_at: float
 
 
 @dataclass(eq=False)
 class Slot:
-    """One ledger of the register, open or not."""
+    """One ledger of the register; `served` and `app` are set while it is open.
+
+    `share` is its quota of the process's work queues, `refusal` says why it last failed to open,
+    and `users` counts the `using` blocks that keep it open.
+    """
 
     listing: Listing
     share: LedgerShare = field(default_factory=LedgerShare)
-    opening: threading.Lock = field(default_factory=threading.Lock)
+    opening_lock: threading.Lock = field(default_factory=threading.Lock)
     checked: CheckedLedger | None = None
     served: ServedLedger | None = None
     app: ASGIApp | None = None
@@ -94,7 +98,7 @@ class OpenLedgers:
         self._former: list[Slot] = []
         """Slots that are no longer current; each is closed after its last request."""
         self._lock = threading.Lock()
-        self._leaving = threading.Event()
+        self._stopping = threading.Event()
         self._thread = threading.Thread(target=self._run, name="ledgers", daemon=True)
 
     def slot(self, name: str) -> Slot:
@@ -121,32 +125,31 @@ class OpenLedgers:
             yield
         finally:
             with self._lock:
-                slot.users, slot.used_at = slot.users - 1, time.monotonic()
+                slot.users -= 1
+                slot.used_at = time.monotonic()
 
     def open(self, slot: Slot) -> ASGIApp:
         """Return a ledger's application, opening the ledger if necessary.
 
         Call this within `using`. Raises NotOpened if the ledger cannot be opened.
         """
-        with self._trying(slot):
+        with self._opening_attempt(slot):
             if slot.app is None:
                 last_check = slot.checked
-                recent = last_check and time.monotonic() - last_check.at < self.limits.idle
+                recent = last_check and time.monotonic() - last_check.checked_at < self.limits.idle
                 served_ledger = self._open_ledger(slot, last_check if recent else None)
-                incidents = _Named(slot.listing.name, self._incidents, served_ledger)
-                slot.served, slot.app = (
-                    served_ledger,
-                    served_ledger.application(incidents, self._metrics),
-                )
+                incidents = _LedgerIncidents(slot.listing.name, self._incidents, served_ledger)
+                app = served_ledger.application(incidents, self._metrics)
+                slot.served, slot.app = served_ledger, app
             return slot.app
 
     def check(self, slot: Slot) -> None:
-        """Check a ledger for background work and close it. Raises NotOpened if that fails."""
-        with self._trying(slot):
+        """Open, check and close a ledger, unless it is checked. Raises NotOpened on failure."""
+        with self._opening_attempt(slot):
             if slot.checked is None:
                 self._open_ledger(slot, None).close()
 
-    def opened(self) -> list[str]:
+    def open_names(self) -> list[str]:
         """Return the names of the ledgers that are open."""
         with self._lock:
             return sorted(name for name, slot in self._slots.items() if slot.app)
@@ -155,57 +158,63 @@ class OpenLedgers:
         """Return the settings and the owner's address of each ledger that has been checked."""
         with self._lock:
             checks = [slot.checked for slot in self._slots.values()]
-        return [(ledger.settings, ledger.where.owner) for ledger in checks if ledger]
+        return [(ledger.settings, ledger.addresses.owner) for ledger in checks if ledger]
 
     def faults(self) -> dict[str, str]:
         """Return why ledgers could not be opened, by the names of their incidents."""
         with self._lock:
-            return {not_opened(n): slot.refusal for n, slot in self._slots.items() if slot.refusal}
+            return {
+                opening_incident_name(name): slot.refusal
+                for name, slot in self._slots.items()
+                if slot.refusal
+            }
 
     def __enter__(self) -> Self:
         """Limit the process's connections, and start the thread."""
-        BUDGET.most = self.limits.connections
+        BUDGET.limit = self.limits.connections
         self._thread.start()
         return self
 
     def __exit__(self, *_: object) -> None:
         """Close all ledgers."""
-        self._leaving.set()
+        self._stopping.set()
         self._thread.join()
         for slot in (*self._slots.values(), *self._former):
             if slot.served:
                 slot.served.close()
-        BUDGET.most = None
+        BUDGET.limit = None
 
     @contextmanager
-    def _trying(self, slot: Slot) -> Iterator[None]:
+    def _opening_attempt(self, slot: Slot) -> Iterator[None]:
         """Serialise the attempts to open a ledger.
 
         On failure, report an incident, delay the next attempt, and raise NotOpened.
         """
         name = slot.listing.name
         data = self.register.directory / name
-        if not slot.opening.acquire(timeout=WAIT_SECONDS):
-            self._incidents.report(not_opened(name), lambda: "việc mở sổ đang bị treo", seen=True)
+        if not slot.opening_lock.acquire(timeout=WAIT_SECONDS):
+            self._incidents.report(
+                opening_incident_name(name), lambda: "việc mở sổ đang bị treo", seen=True
+            )
             raise NotOpened
         try:
             if time.monotonic() < slot.retry_at:
                 raise NotOpened
             try:
-                with speaking_of(name):
+                with warning_about(name):
                     yield
             except Exception as error:  # noqa: BLE001 — whatever it is, it is this ledger's alone
                 _, says = why_not_opened(error, self._settings_to_mask(name))
-                says = lost_database(error) or says
+                says = lost_database_advice(error) or says
                 slot.checked, slot.refusal = None, says
                 slot.retry_at = time.monotonic() + self.limits.retry
                 note_not_served(data, says)
-                self._incidents.report(not_opened(name), partial(str, says), seen=True)
+                self._incidents.report(opening_incident_name(name), partial(str, says), seen=True)
                 raise NotOpened from None
             slot.refusal = None
             note_not_served(data, None)
         finally:
-            slot.opening.release()
+            slot.opening_lock.release()
 
     def _settings_to_mask(self, name: str) -> Settings:
         with suppress(Exception):
@@ -213,9 +222,9 @@ class OpenLedgers:
         return self.register.service
 
     def _open_ledger(self, slot: Slot, last_check: CheckedLedger | None) -> ServedLedger:
-        """Open a ledger; check it, unless it is known to be sound."""
+        """Open a ledger, and run the start-up checks unless `last_check` is given."""
         settings = self.register.settings_of(slot.listing.name)
-        addresses = last_check.where if last_check else upgraded_addresses(settings)
+        addresses = last_check.addresses if last_check else upgraded_addresses(settings)
         pool = min(max(self.limits.connections // 4, 4), 8)
         with ExitStack() as failing:
             # The log's rounds go on while a ledger is closed, so its status is never outdated.
@@ -227,7 +236,7 @@ class OpenLedgers:
                 served_ledger.prepare_to_serve(has_log=last_check.has_log)
             else:
                 log = served_ledger.check(
-                    addresses, lambda _, ledger: forget_used(ledger, settings.data)
+                    addresses, lambda _, ledger: forget_used_address(ledger, settings.data)
                 )
                 slot.checked = CheckedLedger(settings, addresses, log is not None, time.monotonic())
                 self.ever_checked.add(slot.listing.name)
@@ -235,7 +244,7 @@ class OpenLedgers:
         return served_ledger
 
     def _run(self) -> None:
-        while not self._leaving.wait(self.limits.tick):
+        while not self._stopping.wait(self.limits.tick):
             BUDGET.close_unused(time.monotonic() - self.limits.idle_connection)
             if self._close_unwanted():
                 gc.collect()  # an application's parts refer to each other
@@ -266,7 +275,8 @@ class OpenLedgers:
             surplus = [
                 slot
                 for rank, slot in enumerate(open_slots)
-                if (rank >= self.limits.open or slot.used_at < idle_before) and slot not in keyless
+                if (rank >= self.limits.most_open or slot.used_at < idle_before)
+                and slot not in keyless
             ]
             to_close = []
             for slot in (*surplus, *self._former):
@@ -284,21 +294,21 @@ def _lacks_key_file(slot: Slot) -> bool:
     """Return whether closing a ledger may lose the last copy of its signing key."""
     with suppress(KeyUnusable, OSError):
         served_ledger = slot.served
-        return served_ledger is not None and APP in keyring(served_ledger.settings).missing()
+        return served_ledger is not None and APP in keyring(served_ledger.settings).missing_roles()
     return False
 
 
-def about(name: str, subject: str) -> str:
+def incident_name(name: str, subject: str) -> str:
     """Return the name of an incident of one ledger."""
     return f"sổ {name}: {subject}"
 
 
-def not_opened(name: str) -> str:
+def opening_incident_name(name: str) -> str:
     """Return the name of the incident of a ledger that cannot be opened."""
-    return about(name, "chưa mở được")
+    return incident_name(name, "chưa mở được")
 
 
-class _Named(Incidents):
+class _LedgerIncidents(Incidents):
     """The incidents of one ledger, reported to the service's under its name."""
 
     def __init__(self, name: str, service: Incidents, ledger: ServedLedger) -> None:
@@ -314,7 +324,9 @@ class _Named(Incidents):
         seen: bool = False,
     ) -> None:
         mask: Callable[[str], str] = self._served.settings.without_secrets
-        self._service.report(about(self._name, name), lambda: mask(cause()), request, seen=seen)
+        self._service.report(
+            incident_name(self._name, name), lambda: mask(cause()), request, seen=seen
+        )
 
-    def unwell(self) -> frozenset[str]:
-        return self._served.unwell()
+    def failing_parts(self) -> frozenset[str]:
+        return self._served.failing_parts()

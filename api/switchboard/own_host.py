@@ -1,6 +1,7 @@
 """The service's own host: health and metrics of the whole service, and the operator's page.
 
-A "part" is a component that can fail, such as the database or the disk; it is then "unwell". The
+One service hosts many ledgers, each under its own host name; this host name belongs to none. A
+"part" is a component that can fail, such as the database or the disk; it is then "unwell". The
 "register" is the directory of all ledgers.
 """
 
@@ -19,24 +20,24 @@ from starlette.types import ASGIApp
 
 from api.heavy_work import RETRY_SECONDS
 from api.metrics import Metrics, parts_up
-from api.monitoring import is_operator, knows_secret, set_apart
+from api.monitoring import is_operator, knows_secret, with_own_threads
 from api.problems import problem, problem_response
 from api.routes.open import NotReady, Readiness, Unwell
-from ledger.kernel.patience import within
+from ledger.kernel.time_limit import call_with_timeout
 from ledger.operations.bootstrap import log_view, promise_file
 from ledger.operations.health import (
-    HANGING_SECONDS,
+    CHECK_TIMEOUT_SECONDS,
+    DirectoryTimeout,
     Faults,
-    Hanging,
     ServicePart,
-    in_time,
     shared_faults,
+    with_directory_timeout,
 )
 from ledger.operations.hosting.not_served import why_not_served
 from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.survey import Survey
 from ledger.operations.probes import CONNECT_SECONDS
-from ledger.operations.troubles import trouble_of
+from ledger.operations.troubles import error_for_operator
 from ledger.proofs.signing.promises import last_promised
 
 FRESH_SECONDS = 2.0
@@ -48,10 +49,10 @@ class SharedParts:
 
     def __init__(self, register: Register) -> None:
         """Take the register."""
-        self._register, self._asking = register, Lock()
-        self._survey = Survey(register, patience=HANGING_SECONDS, sparing=True)
-        self._found: Faults = {}
-        self._of_ledgers: dict[str, Faults] = {}
+        self._register, self._check_lock = register, Lock()
+        self._survey = Survey(register, patience=CHECK_TIMEOUT_SECONDS, sparing=True)
+        self._shared_faults: Faults = {}
+        self._faults_by_ledger: dict[str, Faults] = {}
         self._fresh_until, self._reports_fail = 0.0, False
         self.is_unreadable = False
         """Whether the register could not be read at the last look."""
@@ -62,28 +63,33 @@ class SharedParts:
 
     def common_faults(self) -> Faults:
         """Return the faults of shared parts. While one thread checks, others get the last ones."""
-        if time.monotonic() >= self._fresh_until and self._asking.acquire(blocking=False):
+        if time.monotonic() >= self._fresh_until and self._check_lock.acquire(blocking=False):
             register = self._register
             try:
-                in_time(register.directory, register.names)
-                self._found = shared_faults(register.service, register.server)
+                with_directory_timeout(register.directory, register.names)
+                self._shared_faults = shared_faults(register.service, register.server)
                 self.is_unreadable = False
-            except (Hanging, OSError) as error:
-                self._found, self.is_unreadable = {ServicePart.DISK: trouble_of(error)}, True
+            except (DirectoryTimeout, OSError) as error:
+                self._shared_faults, self.is_unreadable = (
+                    {ServicePart.DISK: error_for_operator(error)},
+                    True,
+                )
             finally:
                 self._fresh_until = time.monotonic() + FRESH_SECONDS
-                self._asking.release()
-        return self._found
+                self._check_lock.release()
+        return self._shared_faults
 
-    def of_ledgers(self) -> dict[str, Faults]:
-        """Return the faults of each ledger; the last known ones if its answer takes long."""
-        with suppress(Hanging, OSError):
-            within(FRESH_SECONDS, self, self._ask_ledgers)
-        return {name: faults | self._found for name, faults in self._of_ledgers.items()}
+    def faults_by_ledger(self) -> dict[str, Faults]:
+        """Return each ledger's faults plus the shared ones; the last known if checks are slow."""
+        with suppress(DirectoryTimeout, OSError):
+            call_with_timeout(FRESH_SECONDS, self, self._ask_ledgers)
+        return {
+            name: faults | self._shared_faults for name, faults in self._faults_by_ledger.items()
+        }
 
     def unwell(self) -> list[ServicePart]:
         """Return the parts that are not well for one ledger or more."""
-        failing = {*self.common_faults()}.union(*self.of_ledgers().values())
+        failing = {*self.common_faults()}.union(*self.faults_by_ledger().values())
         if self._reports_fail:
             failing.add(ServicePart.REPORTS)
         return [part for part in ServicePart if part in failing]
@@ -91,13 +97,13 @@ class SharedParts:
     def _ask_ledgers(self) -> None:
         states = self._survey.states(self.common_faults())
         self._reports_fail = any(state and state.reports_trouble for state in states.values())
-        self._of_ledgers = {
-            name: state.unwell if state else self._of_ledgers.get(name, {})
+        self._faults_by_ledger = {
+            name: state.faults_by_part if state else self._faults_by_ledger.get(name, {})
             for name, state in states.items()
         }
 
 
-class OfRegister(Collector):
+class RegisterMetrics(Collector):
     """Per-ledger metrics read from files, so no ledger is opened and all processes agree."""
 
     def __init__(self, register: Register, parts: SharedParts | None = None) -> None:
@@ -109,11 +115,11 @@ class OfRegister(Collector):
         yield parts_up([part.value for part in self._parts.unwell()])
         says = "1 if people can record in the ledger, and that is being proven."
         well = GaugeMetricFamily("thidua_ledger_well", says, labels=["ledger"])
-        for name, faults in self._parts.of_ledgers().items():
+        for name, faults in self._parts.faults_by_ledger().items():
             well.add_metric([name], not faults)
         yield well
         with suppress(OSError):  # also when the directory hangs
-            yield from within(CONNECT_SECONDS, self, lambda: [*self._of_files()])
+            yield from call_with_timeout(CONNECT_SECONDS, self, lambda: [*self._of_files()])
 
     def _of_files(self) -> Iterator[Metric]:
         up, lag, alarm = (
@@ -143,7 +149,7 @@ async def healthz(_: Request) -> Response:
 def own_host(register: Register, parts: SharedParts, counters: Metrics, rest: ASGIApp) -> ASGIApp:
     """Return the application of the service's own host; `rest` answers all other paths."""
 
-    @set_apart
+    @with_own_threads
     def readyz(request: Request) -> Response:
         """Say whether a proxy may send requests here; one ledger's damage is no reason not to."""
         failing = parts.unwell() if is_operator(request) else ()
@@ -154,14 +160,14 @@ def own_host(register: Register, parts: SharedParts, counters: Metrics, rest: AS
         not_ready = NotReady(**problem(503, says).model_dump(exclude_none=True), unwell=unwell)
         return problem_response(not_ready, {"Retry-After": str(RETRY_SECONDS)})
 
-    @set_apart
+    @with_own_threads
     def metrics(request: Request) -> Response:
         if not knows_secret(request):
             says = "số đo chỉ mở cho chương trình giám sát (THIDUA_MONITOR_SECRET)"
             return problem_response(
                 problem(401, says), {"WWW-Authenticate": 'Bearer realm="thidua"'}
             )
-        content, media_type = counters.written(request.headers.get("accept", ""))
+        content, media_type = counters.render(request.headers.get("accept", ""))
         return Response(content, headers={"Content-Type": media_type})
 
     routes = [Route("/healthz", healthz), Route("/readyz", readyz), Route("/metrics", metrics)]

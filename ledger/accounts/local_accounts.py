@@ -6,7 +6,9 @@ password. A lost password is handled by a new invitation, which ends the previou
 One-time codes (TOTP) stay on, and the invitation asks for one, unless the ADMIN states that
 the phone is lost.
 
-The parameter `now` is the current password, and `again` is the new one repeated.
+The parameter `now` is the current password, and `again` is the new one repeated. A "letter" is an
+email. `ledger.glancing()` lends an autocommit connection, and `faults.refuse()` raises `Refused` if
+any check has failed so far.
 """
 
 import secrets
@@ -14,14 +16,14 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
-from hashlib import sha256
 from ipaddress import ip_address
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from psycopg.errors import UniqueViolation
 
-from ledger.accounts import guesses, mail_addresses, one_time_codes, passwords, sessions
+from ledger.accounts import mail_addresses, one_time_codes, password_attempts, passwords, sessions
+from ledger.accounts.digests import digest_of
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.english.phrases import phrase
@@ -36,7 +38,7 @@ from ledger.questions.organising.accounts import (
     account_of,
     accounts_of,
     ever_linked,
-    is_known,
+    is_known_person,
     linked_accounts,
 )
 
@@ -45,6 +47,9 @@ LOCAL = "urn:thidua:local"
 INVITED_DAYS = 7
 NAME_LENGTHS = range(3, 65)
 
+# `ledger.accounts` links an account (its `subject`) to a person, and `ledger.local_accounts` holds
+# its credentials. There `code_key` is the encrypted secret of the one-time codes, and `code_step`
+# the last time step whose code was used. `_COLUMNS` are the fields of `LocalAccount`, in order.
 _COLUMNS = "id, name, password is not null, changed, invited_until, code_key is not null"
 _INVITE = (
     "insert into ledger.local_accounts (id, invitation, code_key, code_step, invited_until)"  # noqa: S608 — constants
@@ -106,12 +111,21 @@ class LocalAccount(NamedTuple):
     id: str
     name: str | None
     """None until the first invitation was used."""
-    ready: bool
+    has_password: bool
     """Whether a password was chosen."""
     changed: datetime
     invited_until: datetime | None
     asks_codes: bool
     """Whether one-time codes are asked for as well."""
+
+
+class _Credentials(NamedTuple):
+    account_id: str
+    password_hash: str | None
+    code_key: bytes | None
+
+
+_NO_CREDENTIALS = _Credentials(account_id="", password_hash=None, code_key=None)
 
 
 class SignedIn(NamedTuple):
@@ -127,7 +141,7 @@ class Invitation(NamedTuple):
     person: str
     secret: str
     until: datetime
-    about_codes: str = ""
+    codes_notice: str = ""
     """What became of the person's one-time codes, as a sentence; empty if they had none."""
 
     @property
@@ -145,31 +159,46 @@ def invite(ledger: Ledger, person: str, *, by: Actor, phone_lost: bool = False) 
     Raises `NotAllowed` unless `by` is an ADMIN, and `Refused` if the person is unknown.
     """
     is_first = not ever_linked(ledger)
-    earlier = own(ledger, person)
+    previous_account = local_account_of(ledger, person)
     email = email_of(ledger, person)
-    id = secrets.token_hex(16)  # noqa: A001 — the word that fits
-    # The link comes first, so that the last administrator is never without an account. One that an
-    # interrupted invitation left behind ends with the others.
-    old_accounts = _ids_of(ledger, person)
-    _put(ledger, "account.link", person, by, account=id)
-    code_key, code_step = _stored_codes(ledger, old_accounts)
-    about_codes = _CODES_STAY if code_key else ""
-    if code_key and (phone_lost or _decrypt_key(ledger, code_key) is None):
-        code_key, code_step, about_codes = None, 0, _PHONE_LOST if phone_lost else _KEY_LOST
+    account_id = secrets.token_hex(16)
+    old_accounts = _ids_of(ledger, person)  # several if an earlier invitation was interrupted
+    # Link before unlinking, so that the last administrator is never without an account.
+    _submit_account_command(ledger, "account.link", person, by, account=account_id)
+    code_key, code_step, codes_notice = _inherited_codes(
+        ledger, old_accounts, phone_lost=phone_lost
+    )
     secret = secrets.token_urlsafe(32)
     # The new account has the codes before the old one ends, so a crash cannot switch them off.
     with ledger.glancing() as connection:
-        connection.execute(_EMAIL, (email or None, LOCAL, id))
-        row = connection.execute(_INVITE, (id, _hash(secret), code_key, code_step)).fetchone()
+        connection.execute(_EMAIL, (email or None, LOCAL, account_id))
+        row = connection.execute(
+            _INVITE, (account_id, digest_of(secret), code_key, code_step)
+        ).fetchone()
     if row is None:
         raise RuntimeError("an invitation was not stored")
     for account in old_accounts:
-        _put(ledger, "account.unlink", person, by, account=account)
-    if earlier:
-        ledger.execute(_SET_NAME, (earlier.name, id))
+        _submit_account_command(ledger, "account.unlink", person, by, account=account)
+    if previous_account:
+        ledger.execute(_SET_NAME, (previous_account.name, account_id))
     if is_first:
         sessions.end_all(ledger)
-    return Invitation(person, secret, row[0], about_codes)
+    (invited_until,) = row
+    return Invitation(person, secret, invited_until, codes_notice)
+
+
+def _inherited_codes(
+    ledger: Ledger, old_accounts: list[str], *, phone_lost: bool
+) -> tuple[bytes | None, int, str]:
+    """Return the `code_key` and `code_step` for a person's new account, and a notice about them."""
+    code_key, code_step = _stored_codes(ledger, old_accounts)
+    if not code_key:
+        return code_key, code_step, ""
+    if phone_lost:
+        return None, 0, _PHONE_LOST
+    if _decrypt_key(ledger, code_key) is None:
+        return None, 0, _KEY_LOST
+    return code_key, code_step, _CODES_STAY
 
 
 def invitations_for(
@@ -183,15 +212,15 @@ def invitations_for(
     link_columns = columns(
         (*account, addresses.get(account.person) or None) for account in accounts
     )
-    ids = [a.subject for a in accounts]
-    hashes = [_hash(invitation.secret) for invitation in invitations]
+    ids = [account.subject for account in accounts]
+    hashes = [digest_of(invitation.secret) for invitation in invitations]
     return invitations, [(_LINK_ALL, link_columns), (_INVITE_ALL, (until, ids, hashes))]
 
 
-def unreachable(address: str) -> str:
+def unreachable_warning(address: str) -> str:
     """Return a warning if `address` works only on the server itself, or else "".
 
-    >>> bool(unreachable("http://127.0.0.1:8000")), unreachable("https://thidua.example.vn")
+    >>> bool(unreachable_warning("http://127.0.0.1:8000")), unreachable_warning("https://thidua.example.vn")
     (True, '')
     """
     host = urlsplit(address).hostname or ""
@@ -216,8 +245,12 @@ def invited_person(ledger: Ledger, account: LocalAccount) -> str:
 
 def invited_account(ledger: Ledger, secret: str) -> LocalAccount | None:
     """Return the account of an invitation; None if it was used, has ended, or never existed."""
-    row = ledger.row(_INVITED, (_hash(secret),))
-    return LocalAccount(*row) if row and account_of(ledger, LOCAL, row[0]) else None
+    row = ledger.row(_INVITED, (digest_of(secret),))
+    if not row:
+        return None
+    account = LocalAccount(*row)
+    is_still_linked = account_of(ledger, LOCAL, account.id)
+    return account if is_still_linked else None
 
 
 def accept(
@@ -237,34 +270,36 @@ def accept(
     the one-time code is wrong. Raises `TooSoon` if too many codes were tried.
     """
     faults = Faults()
-    login = known_as(name)
+    login = normalised_login(name)
     email = email.strip()
     _check_credentials(faults, login, password, again, email)
     faults.refuse()
     if (guest := invited_account(ledger, secret)) is None:
         return None
     code_key, _ = _stored_codes(ledger, [guest.id])
-    if code_key:
-        guesses.count(ledger, f"\n{guest.id}")  # No login name has a newline.
+    if code_key:  # inherited from the person's previous account
+        guess_key = f"\n{guest.id}"  # The newline keeps it apart from the count of any login name.
+        password_attempts.count(ledger, guess_key)
         step = _step_of(ledger, code_key, code, clock())
-        is_right = step is not None and _first_use(ledger, guest.id, step)
+        is_right = step is not None and _use_code_once(ledger, guest.id, step)
         faults.check(is_right, "không đúng hoặc đã dùng: hãy nhập mã mới", field="code")
         faults.refuse()
     password_hash = passwords.hash_password(password)
     with ledger.glancing() as connection:
         try:
-            row = connection.execute(_ACCEPT, (login, password_hash, _hash(secret))).fetchone()
-        except UniqueViolation:
+            row = connection.execute(_ACCEPT, (login, password_hash, digest_of(secret))).fetchone()
+        except UniqueViolation:  # the login name is taken
             faults.check(sound=False, says="đã có người dùng tên này", field="name")
             faults.refuse()
         if row is None:
             return None
-        connection.execute(_EMAIL, (email or None, LOCAL, row[0]))
-    account = account_of(ledger, LOCAL, row[0])
+        (account_id,) = row
+        connection.execute(_EMAIL, (email or None, LOCAL, account_id))
+    account = account_of(ledger, LOCAL, account_id)
     return account.person if account else None
 
 
-def with_password(
+def prepare_account(
     faults: Faults, person: str, *, name: str, password: str, again: str, email: str
 ) -> tuple[str, list[Write]]:
     """Prepare an account that needs no invitation.
@@ -272,7 +307,7 @@ def with_password(
     Return its identifier ("mark") for the linking event, and the rows to write with that event.
     Raises `Refused` with the errors in `faults` and those in the name, password and address.
     """
-    login = known_as(name)
+    login = normalised_login(name)
     email = email.strip()
     _check_credentials(faults, login, password, again, email)
     faults.refuse()
@@ -295,7 +330,7 @@ def _check_credentials(
     passwords.check_new(faults, password, repetition, name)
 
 
-def signed_in(
+def check_sign_in(
     ledger: Ledger,
     name: str,
     password: str,
@@ -309,31 +344,38 @@ def signed_in(
     `browser` is the ID that the browser got at its last sign-in. Raises `TooSoon` after too
     many attempts.
     """
-    login = known_as(name)
-    guess_key = guesses.counted_as(ledger, login, browser)
-    guesses.count(ledger, guess_key)
-    row = ledger.row(_BY_NAME, (login,))
-    id, password_hash, key = row or ("", None, None)  # noqa: A001 — the word that fits
-    is_right = passwords.matches(password_hash, password)
-    step = _step_of(ledger, key, code, clock()) if key else 0
-    if not is_right or step is None or (key and not _first_use(ledger, id, step)):
+    login = normalised_login(name)
+    guess_key = password_attempts.rate_limit_key(ledger, login, browser)
+    password_attempts.count(ledger, guess_key)
+    # An unknown name goes through the same password check, so that the timing does not reveal it.
+    account_id, password_hash, code_key = _credentials(ledger, login) or _NO_CREDENTIALS
+    is_password_right = passwords.matches(password_hash, password)
+    step = _step_of(ledger, code_key, code, clock()) if code_key else None
+    if not is_password_right:
         return None
-    account = account_of(ledger, LOCAL, id)
+    if code_key and (step is None or not _use_code_once(ledger, account_id, step)):
+        return None
+    account = account_of(ledger, LOCAL, account_id)
     if account is None:
         return None
-    guesses.forget(ledger, guess_key)
-    return SignedIn(account.person, guesses.know(ledger, id, browser))
+    password_attempts.forget(ledger, guess_key)
+    return SignedIn(account.person, password_attempts.remember_browser(ledger, account_id, browser))
 
 
-def person_called(ledger: Ledger, code_or_login: str) -> str:
+def _credentials(ledger: Ledger, login: str) -> _Credentials | None:
+    row = ledger.row(_BY_NAME, (login,))
+    return _Credentials(*row) if row else None
+
+
+def person_by_code_or_login(ledger: Ledger, code_or_login: str) -> str:
     """Return the person with a code or a login; the text itself if there is none.
 
     A code comes first, because people choose their logins and might choose another's code.
     """
-    if is_known(ledger, code_or_login):
+    if is_known_person(ledger, code_or_login):
         return code_or_login
-    row = ledger.row(_BY_NAME, (known_as(code_or_login),))
-    account = account_of(ledger, LOCAL, row[0]) if row else None
+    credentials = _credentials(ledger, normalised_login(code_or_login))
+    account = account_of(ledger, LOCAL, credentials.account_id) if credentials else None
     return account.person if account else code_or_login
 
 
@@ -342,7 +384,7 @@ def in_use(ledger: Ledger) -> bool:
     return bool(ledger.rows(_IN_USE))
 
 
-def own(ledger: Ledger, person: str) -> LocalAccount | None:
+def local_account_of(ledger: Ledger, person: str) -> LocalAccount | None:
     """Return a person's local account."""
     accounts = _accounts(ledger, _ids_of(ledger, person))
     return accounts[0] if accounts else None
@@ -354,8 +396,11 @@ def _ids_of(ledger: Ledger, person: str) -> list[str]:
 
 def local_accounts(ledger: Ledger) -> dict[str, LocalAccount]:
     """Return every local account by its person."""
-    persons = {a.subject: a.person for a in linked_accounts(ledger) if a.issuer == LOCAL}
-    return {persons[account.id]: account for account in _accounts(ledger, [*persons])[::-1]}
+    links = (link for link in linked_accounts(ledger) if link.issuer == LOCAL)
+    person_by_id = {link.subject: link.person for link in links}
+    accounts = _accounts(ledger, [*person_by_id])
+    # Reversed, so that if a person has several, the first one wins, as in `local_account_of`.
+    return {person_by_id[account.id]: account for account in reversed(accounts)}
 
 
 def change_password(ledger: Ledger, person: str, *, now: str, password: str, again: str) -> None:
@@ -370,7 +415,7 @@ def change_password(ledger: Ledger, person: str, *, now: str, password: str, aga
     sessions.end_all(ledger, person)
 
 
-def ask_codes(
+def enable_codes(
     ledger: Ledger,
     person: str,
     *,
@@ -396,7 +441,7 @@ def ask_codes(
     sessions.end_all(ledger, person)
 
 
-def ask_no_codes(ledger: Ledger, person: str, *, now: str) -> None:
+def disable_codes(ledger: Ledger, person: str, *, now: str) -> None:
     """Turn off a person's one-time codes, and end all their sessions.
 
     Raises `Refused` if the password is wrong, or `TooSoon` after too many attempts.
@@ -423,11 +468,11 @@ def with_unreadable_codes(ledger: Ledger) -> set[str]:
 def email_of(ledger: Ledger, person: str) -> str:
     """Return the address for letters to a person with a local account; empty if there is none."""
     row = ledger.row(_EMAIL_OF, (LOCAL, person))
-    return row[0] or "" if row else ""
+    return (row[0] or "") if row else ""
 
 
 def emails(ledger: Ledger) -> dict[str, str]:
-    """Return the address for letters of each person who gave one."""
+    """Return, by person, the email address of each local account that has one."""
     addresses = dict(ledger.rows(_EMAILS, (LOCAL,)))
     accounts = linked_accounts(ledger) if addresses else []
     return {
@@ -448,13 +493,13 @@ def change_email(ledger: Ledger, person: str, *, now: str, email: str) -> None:
     ledger.execute(_EMAIL, (email.strip() or None, LOCAL, account.id))
 
 
-def known_as(name: str) -> str:
+def normalised_login(name: str) -> str:
     """Return a name as it is stored, however it was typed.
 
-    >>> known_as("  Nguyen.Van.An ")
+    >>> normalised_login("  Nguyen.Van.An ")
     'nguyen.van.an'
     """
-    return " ".join(passwords.plain(name).casefold().split())
+    return " ".join(passwords.normalise_password(name).casefold().split())
 
 
 def is_email(text: str) -> bool:
@@ -472,24 +517,32 @@ def _check_email(faults: Faults, email: str) -> None:
 
 
 def _check_password(ledger: Ledger, person: str, password: str) -> tuple[LocalAccount, Faults]:
-    """Return a person's account, and a fault if this is not its password."""
-    account = own(ledger, person)
+    """Return a person's account, and `Faults` that hold an error if the password is wrong.
+
+    Raises `Refused` if they have no password, and `TooSoon` after too many attempts.
+    """
+    account = local_account_of(ledger, person)
     faults = Faults()
-    faults.check(account and account.ready, "anh/chị không có mật khẩu ở sổ cái này", field="now")
+    faults.check(
+        account and account.has_password, "anh/chị không có mật khẩu ở sổ cái này", field="now"
+    )
     faults.refuse()
     if account is None or account.name is None:
         raise AssertionError("an account without a name has no password")
     guess_key = f"{account.name}\n"  # Counted separately from sign-in attempts.
-    guesses.count(ledger, guess_key)
-    row = ledger.row(_BY_NAME, (account.name,))
-    is_right = passwords.matches(row[1] if row else None, password)
+    password_attempts.count(ledger, guess_key)
+    credentials = _credentials(ledger, account.name) or _NO_CREDENTIALS
+    is_right = passwords.matches(credentials.password_hash, password)
     if is_right:
-        guesses.forget(ledger, guess_key)
+        password_attempts.forget(ledger, guess_key)
     faults.check(is_right, "không đúng", field="now")
     return account, faults
 
 
-def _put(ledger: Ledger, act: str, person: str, actor: Actor, **fields: str) -> None:
+def _submit_account_command(
+    ledger: Ledger, act: str, person: str, actor: Actor, **fields: str
+) -> None:
+    """Submit the command `act`, which records a change to a person's accounts in the journal."""
     body = ACTIONS[act].body(identity_issuer=LOCAL, **fields)
     put(ledger, act, {"person": person}, body, by=actor)
 
@@ -518,10 +571,6 @@ def _step_of(ledger: Ledger, code_key: bytes, code: str, seconds: float) -> int 
     return one_time_codes.step_of(key, code, seconds) if key else None
 
 
-def _first_use(ledger: Ledger, id: str, step: int) -> bool:  # noqa: A002 — the word that fits
+def _use_code_once(ledger: Ledger, account_id: str, step: int) -> bool:
     """Mark a one-time code's time step as used; return False if it or a later one already was."""
-    return ledger.execute(_USE_CODE, (step, id, step)) == 1
-
-
-def _hash(secret: str) -> bytes:
-    return sha256(secret.encode()).digest()
+    return ledger.execute(_USE_CODE, (step, account_id, step)) == 1

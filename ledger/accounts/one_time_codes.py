@@ -64,7 +64,7 @@ def read_key(text: str) -> bytes | None:
     return key if len(key) == KEY_BYTES else None
 
 
-def address(key: bytes, name: str) -> str:
+def otpauth_url(key: bytes, name: str) -> str:
     """Return the address that hands a key to an app, usually as a QR code."""
     secret = b32encode(key).decode()
     return f"otpauth://totp/{_ISSUER}:{quote(name)}?secret={secret}&issuer={_ISSUER}"

@@ -8,7 +8,7 @@ from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
 from ledger.questions.organising.accounts import ever_linked
 
-TRIAL = "trial-keep-"
+TRIAL_COMMAND_PREFIX = "trial-keep-"
 """The command ID prefix for a table that a demo visitor saved, which does not end trial mode."""
 
 _END = "insert into desk.choice_ended default values on conflict do nothing"
@@ -22,17 +22,17 @@ def end(ledger: Ledger) -> None:
 
 
 def has_ended(ledger: Ledger) -> bool:
-    """Return whether an account was ever linked, or the choice was ended otherwise."""
+    """Return whether trial mode has ended, by `end` or because an account was ever linked."""
     if ever_linked(ledger):
         return True
     return bool(ledger.rows(_ENDED))
 
 
-def kept_on_trial(ledger: Ledger) -> set[str]:
+def seasons_saved_in_trial(ledger: Ledger) -> set[str]:
     """Return the seasons that visitors of the demo made of their own tables."""
     seasons = ledger.journal.below(Season.stream_prefix()).items()
     return {
         Season.part(stream, "season")
         for stream, past in seasons
-        if (past[0].command or "").startswith(TRIAL)
+        if (past[0].command or "").startswith(TRIAL_COMMAND_PREFIX)
     }

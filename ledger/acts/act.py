@@ -23,14 +23,19 @@ from pydantic import BaseModel, ConfigDict, TypeAdapter, ValidationError, create
 
 from ledger.acts.consequences import consequences
 from ledger.acts.context import ActContext
-from ledger.acts.days import day_fields, in_order, not_behind, overruling_nothing
-from ledger.acts.judging import run_decisions
-from ledger.acts.needed import NeededWhen, Reason, list_needed
+from ledger.acts.custom_regulations import needs_first_points, why_command_unavailable
+from ledger.acts.days import (
+    day_fields,
+    with_inversion_check,
+    with_later_points_check,
+    with_order_check,
+)
+from ledger.acts.dry_runs import run_decisions
 from ledger.acts.offering import ALWAYS, OFFERS, Offering, offer_of
-from ledger.acts.policy import TABLE, Entering, PolicyRow, Right, Scope
+from ledger.acts.policy import TABLE, PolicyRow, ProxyEntryRule, Right, Scope
+from ledger.acts.proxy_entry import rights_open_to_proxy
+from ledger.acts.required_fields import NeededWhen, Reason, list_required_fields
 from ledger.acts.scope import resolve, scope_of
-from ledger.acts.standing_in import entered_rights
-from ledger.acts.steps import lacks, needs_first_points
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.statements import Write
@@ -38,7 +43,15 @@ from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, State, viet_stream
 from ledger.kernel.fields import Called, CodeOf
-from ledger.kernel.refusals import Conflict, Faults, Moved, Refused, Stale, Unknown, WrongStage
+from ledger.kernel.refusals import (
+    Conflict,
+    Faults,
+    Refused,
+    Stale,
+    StreamChanged,
+    Unknown,
+    WrongStage,
+)
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import (
     LAST_POSITION,
@@ -80,26 +93,28 @@ class Desk(ActContext):
     content: bytes | None = None
     versions: Mapping[str, int] = field(default_factory=dict)
     """The version that the author saw (If-Match), by stream. A mismatch raises `Stale`."""
+    relies_on: Mapping[str, int] = field(default_factory=dict)
+    """The stream versions read before the handler ran. A mismatch raises `StreamChanged`."""
     faults: Faults = field(default_factory=Faults)
     """Validation errors found so far, to be reported together with the aggregate's errors."""
     implies_opening: bool = False
     """Whether a review is opened implicitly, only so that other events can be recorded."""
     by_meeting: bool | None = None
     """Whether the points come from meeting minutes. None unless a table or correction sets it."""
-    agreeing: Collection[str] | None = None
+    agreed_units: Collection[str] | None = None
     """The units whose scores those minutes agree, or None if unknown.
 
     For any other unit, the minutes change the review's points rather than the agreed points.
     """
     replays: bool = False
     """Whether the command replaces or replays a stored one, so old conflicts must not block it."""
-    minds_days: bool = False
+    checks_later_points: bool = False
     """Whether to raise `BehindLaterStep` if a decision depends on points set at a later date."""
     inserts: bool = False
     """Whether the command sees scorecards as of its effective date, without later events."""
-    appended: Sequence[AnyRecorded] = ()
+    events_if_appended: Sequence[AnyRecorded] = ()
     """With `inserts`, the events that the command would record on today's scorecards, if any."""
-    _cards: dict[str, int] = field(default_factory=dict, init=False)
+    _scorecard_versions: dict[str, int] = field(default_factory=dict, init=False)
     """The version of each scorecard read so far. Empty in a copy, as for a sub-command or retry."""
 
     def state[S: State](self, kind: type[S], stream: str) -> S:
@@ -110,12 +125,12 @@ class Desk(ActContext):
         """
         [state] = self.states(kind, [stream])
         if kind is Scorecard:
-            self._cards.setdefault(stream, state.version)
+            self._scorecard_versions.setdefault(stream, state.version)
         return state
 
-    def on[S: State](self, kind: type[S], *codes: str | None) -> _OnStream[S]:
+    def on[S: State](self, kind: type[S], *codes: str | None) -> _StreamHandle[S]:
         """Return a handle for recording a decision on the aggregate identified by `codes`."""
-        return _OnStream(self, kind, kind.stream_id(*codes))
+        return _StreamHandle(self, kind, kind.stream_id(*codes))
 
     def decide[S: State](
         self,
@@ -155,54 +170,73 @@ class Desk(ActContext):
         Raises:
             Stale: The stream that the author gave a version for (If-Match) has changed. This is
                 checked under the append lock.
-            Moved: Another stream that the command relied on has changed. `put` then retries.
+            StreamChanged: Another stream that the command relied on has changed; it is retried.
         """
-        void = set[int]()
-        date_checked = acts if gathered else [self._with_date_checks(act, void) for act in acts]
-        if self.faults:
+        voided_positions = set[int]()
+        checked_acts = (
+            acts if gathered else [self._with_date_checks(act, voided_positions) for act in acts]
+        )
+        if self.faults:  # The command is refused anyway; add the decisions' errors to the report.
             with self.faults.at():
-                run_decisions(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
+                self._dry_run(checked_acts)
             self.faults.refuse()
         derived_acts, read_versions = (
-            ([], {}) if gathered else consequences(self, date_checked, unflagged)
+            ([], {}) if gathered else consequences(self, checked_acts, unflagged)
         )
-        expected = {**read_versions, **(relies_on or {})}  # on a clash, the version read first wins
-        expected |= {s: min(v, expected.get(s, v)) for s, v in self._cards.items()}
-        if stale := [s for s, v in self.versions.items() if expected.get(s, v) != v]:
-            raise _stale(stale[0])
+        # For a stream in both, `relies_on` wins, because it was read first.
+        expected_versions = self._expected_versions({**read_versions, **(relies_on or {})})
         try:
             return self.ledger.journal.record(
-                [*date_checked, *derived_acts],
+                [*checked_acts, *derived_acts],
                 under=self.mandate,
                 content=self.content,
-                relies_on={**expected, **self.versions},
+                relies_on=expected_versions,
                 writes=beside,
             )
-        except Moved as moved:
-            if moved.stream in self.versions:
-                raise _stale(moved.stream) from None
+        except StreamChanged as conflict:
+            if conflict.stream in self.versions:  # a retry cannot help: the author must look again
+                raise _stale(conflict.stream) from None
             raise
         except Refused, Conflict:
             if len(acts) > 1:  # Run them all again, to report the errors of every decision.
-                run_decisions(date_checked, self.ledger.journal.histories([a.stream for a in acts]))
+                self._dry_run(checked_acts)
             raise
 
-    def _with_date_checks(self, act: Act[Any], void: set[int]) -> Act[Any]:
+    def _dry_run(self, acts: Sequence[Act[Any]]) -> None:
+        """Run decisions only to raise their errors, without recording anything."""
+        run_decisions(acts, self.ledger.journal.histories([act.stream for act in acts]))
+
+    def _expected_versions(self, read_versions: Mapping[str, int]) -> dict[str, int]:
+        """Return the versions to check on commit: of the streams read, and those of If-Match.
+
+        Raises `Stale` if the command has read another version of a stream than its author saw.
+        """
+        expected = dict(read_versions)
+        for stream, version in (*self.relies_on.items(), *self._scorecard_versions.items()):
+            expected[stream] = min(version, expected.get(stream, version))  # the earliest read
+        for stream, seen_version in self.versions.items():
+            if expected.get(stream, seen_version) != seen_version:
+                raise _stale(stream)
+        return {**expected, **self.versions}
+
+    def _with_date_checks(self, act: Act[Any], voided_positions: set[int]) -> Act[Any]:
         """Wrap a decision with checks that its events' effective dates are in order.
 
         An event must not be dated before an event that it follows or, except in a replay, one that
-        it supersedes. `void` collects the positions that this transaction voids.
+        it supersedes. `voided_positions` collects the positions that this transaction voids.
         """
-        on, is_dated = act.on or self.mandate.on, bool(self.mandate.dated)
-        decision = in_order(act.decision, on, dated=is_dated)
+        effective_date = act.on or self.mandate.on
+        is_date_stated = bool(self.mandate.dated)
+        decision = with_order_check(act.decision, effective_date, dated=is_date_stated)
         if not self.replays:
-            decision = overruling_nothing(decision, act.under(self.mandate), void)
-        if self.minds_days and act.kind is Scorecard:
-            decision = not_behind(decision, self.mandate.on)
+            mandate = act.apply_overrides(self.mandate)
+            decision = with_inversion_check(decision, mandate, voided_positions)
+        if self.checks_later_points and act.kind is Scorecard:
+            decision = with_later_points_check(decision, self.mandate.on)
         return replace(act, decision=decision)
 
 
-class _OnStream[S: State](NamedTuple):
+class _StreamHandle[S: State](NamedTuple):
     desk: Desk
     kind: type[S]
     stream: str
@@ -215,7 +249,8 @@ class _OnStream[S: State](NamedTuple):
 
 @cache
 def _parameters(path: str) -> tuple[str, ...]:
-    return tuple(p[1:-1] for p in path.split("/") if p.startswith("{"))
+    """Return the names in braces in a URL path template."""
+    return tuple(segment[1:-1] for segment in path.split("/") if segment.startswith("{"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -268,10 +303,10 @@ class Action:
         It is unavailable if the regulation in force has no such procedure, if a reviewer must first
         enter the unit's initial points, or if it needs an open season and the season is closed.
         """
-        if step := lacks(scope.rules, self.name):
+        if reason := why_command_unavailable(scope.rules, self.name):
             return WrongStage(
                 both(
-                    f"quy định đang áp dụng {step}, nên không có việc «{self.says}»",
+                    f"quy định đang áp dụng {reason}, nên không có việc «{self.says}»",
                     f"The regulation in force has no step {self.name}.",
                 )
             )
@@ -335,7 +370,7 @@ def act(  # noqa: PLR0913 — one parameter per field of the registry
     stages: Collection[str] = (),
     records: str = "",
     offer: Offering = ALWAYS,
-    entering: Entering = "PAPER",
+    entering: ProxyEntryRule = "PAPER",
 ) -> Callable[[Callable[..., Receipt]], Callable[..., Receipt]]:
     """Return a decorator that registers a command handler and its permissions.
 
@@ -351,59 +386,80 @@ def act(  # noqa: PLR0913 — one parameter per field of the registry
     """
     clause = clause_about(about) if about else clause
 
-    def enter(function: Callable[..., Receipt]) -> Callable[..., Receipt]:
+    def register(function: Callable[..., Receipt]) -> Callable[..., Receipt]:
         if name in ACTIONS:
             raise TypeError(f"act {name} is taken")
         hints = get_type_hints(function, include_extras=True)
-        parameters = inspect.signature(function).parameters.values()
-        fields: dict[str, Any] = {
-            parameter.name: (
-                hints[parameter.name],
-                ... if parameter.default is inspect.Parameter.empty else parameter.default,
-            )
-            for parameter in parameters
-            if parameter.kind is inspect.Parameter.KEYWORD_ONLY
-        }
-        row = PolicyRow(name, says, clause, path, may, entering=entering)
-        behalf = Called("Ghi thay", _behalf_help(row), "VP")
+        path_names, body_fields = _split_signature(function, hints)
+        policy = PolicyRow(name, says, clause, path, may, entering=entering)
         body = create_model(
-            "".join(part.capitalize() for part in name.replace("-", ".").split(".")),
+            "".join(word.capitalize() for word in name.replace("-", ".").split(".")),
             __base__=_Body,
             __doc__=f"{says}.",
-            on=(_DAY_AHEAD if looks_ahead else _DAY_PASSED, None),
-            on_behalf_of=(Annotated[Code | None, behalf, _STOOD_FOR, JUDGES_OTHERS], None),
-            **fields,
-            **(_ENTERED if entered_rights(row, may) else {}),
-            **(_CORRECTING if records else {}),
-            **(_INSERTING if any(topic in records for topic in _ON_CARDS) else {}),
+            **_common_fields(policy, looks_ahead=looks_ahead),
+            **body_fields,
+            **_optional_fields(policy, records),
         )
-        if unmarked_dates := [".".join(d.path) for d in day_fields(body) if d.mark is None]:
+        if unmarked_dates := [".".join(day.path) for day in day_fields(body) if day.mark is None]:
             raise TypeError(f"act {name}: {unmarked_dates} must be a PastDay or an EffectiveDay")
         action = Action(
             name, path, says, clause, may, stream, function, body, names, ends_with_season, hints,
             looks_ahead, locks, then, stages, frozenset(records.split()),
         )  # fmt: skip
-        in_path = [
-            parameter.name
-            for parameter in parameters
-            if parameter.kind is not inspect.Parameter.KEYWORD_ONLY
-        ][1:]
-        if in_path != list(action.parameters) or not {*names} <= {*fields}:
+        if path_names != list(action.parameters) or not {*names} <= {*body_fields}:
             raise TypeError(f"act {name}: path and parameters differ")
-        ACTIONS[name], OFFERS[name] = action, offer
-        TABLE[name] = row
+        ACTIONS[name] = action
+        OFFERS[name] = offer
+        TABLE[name] = policy  # the permission matrix
         return function
 
-    return enter
+    return register
 
 
-_STOOD_FOR = CodeOf("behalf")
+def _split_signature(
+    handler: Callable[..., Receipt], hints: Mapping[str, Any]
+) -> tuple[list[str], dict[str, Any]]:
+    """Return a handler's path parameters, and its body fields as pydantic's (type, default)."""
+    positional_names = []
+    body_fields: dict[str, Any] = {}
+    for parameter in inspect.signature(handler).parameters.values():
+        if parameter.kind is inspect.Parameter.KEYWORD_ONLY:
+            is_required = parameter.default is inspect.Parameter.empty
+            default = ... if is_required else parameter.default
+            body_fields[parameter.name] = (hints[parameter.name], default)
+        else:
+            positional_names.append(parameter.name)
+    return positional_names[1:], body_fields  # The first is `desk`.
+
+
+def _common_fields(policy: PolicyRow, *, looks_ahead: bool) -> dict[str, Any]:
+    """Return the fields of every request: its effective date, and for whom it is submitted."""
+    behalf_label = Called("Ghi thay", _behalf_help(policy), "VP")  # title, help text, example
+    return {
+        "on": (_DAY_AHEAD if looks_ahead else _DAY_PASSED, None),
+        "on_behalf_of": (Annotated[Code | None, behalf_label, _BEHALF_CODE, JUDGES_OTHERS], None),
+    }
+
+
+def _optional_fields(policy: PolicyRow, topics: str) -> dict[str, Any]:
+    """Return the fields for entry by proxy, correction and late insertion, where they apply."""
+    fields: dict[str, Any] = {}
+    if rights_open_to_proxy(policy, policy.may):
+        fields.update(_PROXY_FIELDS)
+    if topics:
+        fields.update(_CORRECTION_FIELDS)
+    if any(prefix in topics for prefix in _SCORECARD_TOPICS):
+        fields.update(_INSERTION_FIELDS)
+    return fields
+
+
+_BEHALF_CODE = CodeOf("behalf")
 
 
 class _Body(Value):
     """The base class of every command's request body."""
 
-    model_config = ConfigDict(json_schema_extra=list_needed)
+    model_config = ConfigDict(json_schema_extra=list_required_fields)
 
 
 _DAY_PASSED = Annotated[
@@ -420,10 +476,10 @@ _SOURCE = Called(
     "Văn bản của nơi được ghi thay.",
     {"printed": "Biên bản rà soát ngày 05/12/2024"},
 )
-_WITHOUT_OWN = NeededWhen("khi ghi thay mà việc không dẫn văn bản của chính nó")
-_ENTERED: Mapping[str, Any] = {
+_SOURCE_NEEDED = NeededWhen("khi ghi thay mà việc không dẫn văn bản của chính nó")
+_PROXY_FIELDS: Mapping[str, Any] = {
     "represented": (Annotated[Role | None, _REPRESENTED, NeededWhen("khi có hơn một")], None),
-    "source": (Annotated[DocumentRef | None, _SOURCE, _WITHOUT_OWN, JUDGES_OTHERS], None),
+    "source": (Annotated[DocumentRef | None, _SOURCE, _SOURCE_NEEDED, JUDGES_OTHERS], None),
 }
 """Extra request fields of commands that the council's secretariat can submit for others."""
 
@@ -457,7 +513,7 @@ class Corrects(Value):
 
 
 _IN_PLACE = Called("Sửa sai", "Chỉ nêu khi việc này thay cho một lần ghi nhầm.")
-_CORRECTING: Mapping[str, Any] = {
+_CORRECTION_FIELDS: Mapping[str, Any] = {
     "corrects": (Annotated[Corrects | None, _IN_PLACE, JUDGES_OTHERS], None)
 }
 _LATE = Called(
@@ -468,15 +524,24 @@ _KEEP_AGREED = Called(
     "Giữ điểm đã thống nhất",
     "Khi ghi vào trước biên bản: giữ điểm của biên bản, hay để điểm đó đổi theo.",
 )
-_INSERTING: Mapping[str, Any] = {
+_INSERTION_FIELDS: Mapping[str, Any] = {
     "late": (Annotated[bool | None, _LATE], None),
     "keep_agreed": (Annotated[bool | None, _KEEP_AGREED], None),
 }
 """Extra request fields of commands that can be inserted before a scorecard's later-dated events."""
-_ON_CARDS = ("scorecard.", "dispute.council-decision-issued", "dispute.disagreement-settled")
-"""A command gets the `_INSERTING` fields if it records a topic with one of these prefixes."""
-ENVELOPE = ("on", "on_behalf_of", *_ENTERED, *_CORRECTING, *_INSERTING)
+_SCORECARD_TOPICS = (
+    "scorecard.",
+    "dispute.council-decision-issued",
+    "dispute.disagreement-settled",
+)
+"""A command gets the `_INSERTION_FIELDS` if it records a topic with one of these prefixes."""
+ENVELOPE = ("on", "on_behalf_of", *_PROXY_FIELDS, *_CORRECTION_FIELDS, *_INSERTION_FIELDS)
 """The request fields that are command metadata, and are not passed to the handler."""
+
+
+def handler_fields(body: BaseModel) -> dict[str, Any]:
+    """Return a request's fields by name, without the command metadata."""
+    return {name: value for name, value in body if name not in ENVELOPE}
 
 
 def _behalf_help(row: PolicyRow) -> str:
@@ -484,14 +549,13 @@ def _behalf_help(row: PolicyRow) -> str:
 
     It explains which roles may or must name the organisation that they act for.
     """
-    behalf_rights = [right for right in row.may if right.behalf is not None]
     rules = [
         f"{'Bắt buộc' if right.behalf.required else 'Có thể nêu'} "
         f"khi {right.role.viet} {right.behalf.viet}."
-        for right in behalf_rights
+        for right in row.may
         if right.role is not None and right.behalf is not None
     ]
-    if not rules and entered_rights(row, row.may):
+    if not rules and rights_open_to_proxy(row, row.may):
         return f"Nơi đã làm việc này, khi {Role.STANDING_BODY.viet} ghi theo văn bản của nơi đó."
     return " ".join(rules) or "Để trống: việc này không ghi thay cơ quan khác được."
 
@@ -511,7 +575,7 @@ def carry_out(
     with those in `desk.faults`.
     """
     ledger, mandate, scope, faults = desk.ledger, desk.mandate, desk.scope, desk.faults
-    versions = versions_seen(action, ledger, path_values, version)
+    versions = check_if_match(action, ledger, path_values, version)
     if refusal := action.unavailable_error(ledger, scope):
         raise refusal
     mandate = replace(mandate, regulation=scope.regulation, rules=scope.rules)
@@ -519,15 +583,16 @@ def carry_out(
     try:
         return action.function(desk, **path_values, **fields)
     except (Refused, Conflict, Unknown) as error:
-        if isinstance(error, Stale | Moved):
+        if isinstance(error, Stale | StreamChanged):  # a concurrent change is reported alone
             raise
+        # `Unknown` cannot be collected, so it is raised only if no other error was found before.
         if not isinstance(error, Unknown):
             faults.add(error)
         faults.refuse()
         raise
 
 
-def scope_named(
+def resolve_scope(
     action: Action,
     ledger: Ledger,
     path_values: Mapping[str, Any],
@@ -540,9 +605,8 @@ def scope_named(
     Raises `Unknown` if the path names something that does not exist, and `Refused` if the body
     does.
     """
-    on, author = mandate.on, mandate.by
-    body = mandate.on_behalf_of or author.body
-    if "position" in path_values:
+    on = mandate.on
+    if "position" in path_values:  # the command is about an event, and has that event's target
         return scope_of(ledger, ledger.journal.at(path_values["position"]), on)
     target_codes = {name: fields[name] for name in action.names if fields[name] is not None}
     try:
@@ -553,17 +617,23 @@ def scope_named(
                 unknown.says, under=action.clause, field=unknown.field, code=unknown.code
             ) from None
         raise
-    is_head = author.role is Role.HEAD or (
-        author.role is Role.STANDING_BODY and mandate.on_behalf_of
-    )
-    lacks_season = "season" in action.names and scope.season is None and is_head
-    cluster = scope.cluster_state
-    if lacks_season and cluster and (season := cluster.outgoing_season("HEAD", body, on)):
+    lacks_season = "season" in action.names and scope.season is None
+    if lacks_season and (season := _season_of_outgoing_head(scope, mandate)):
         return resolve(ledger, {**target_codes, **path_values, "season": season}, on)
     return scope
 
 
-def versions_seen(
+def _season_of_outgoing_head(scope: Scope, mandate: Mandate) -> str | None:
+    """Return the season that the acting unit still leads, although its successor has begun."""
+    author, cluster = mandate.by, scope.cluster_state
+    is_entered_by_clerk = author.role is Role.STANDING_BODY and mandate.on_behalf_of
+    may_be_head = author.role is Role.HEAD or is_entered_by_clerk
+    if not (may_be_head and cluster):
+        return None
+    return cluster.outgoing_season("HEAD", mandate.on_behalf_of or author.body, mandate.on)
+
+
+def check_if_match(
     action: Action,
     ledger: Ledger,
     path_values: Mapping[str, Any],
@@ -586,7 +656,8 @@ def versions_seen(
         )
     stream = action.stream.format(**path_values)
     current_version = len(ledger.journal.histories([stream])[stream])
-    if current_version not in ({version} if isinstance(version, int) else version):
+    accepted_versions = {version} if isinstance(version, int) else version
+    if current_version not in accepted_versions:
         raise _stale(stream)
     return {} if version == EVERY_VERSION else {stream: current_version}
 

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Mapping
 from textwrap import fill
 
 from ledger.acts.act import ACTIONS, ENVELOPE, Action
+from ledger.acts.cli_options import body_schema, option_of, path_parameters_from
 from ledger.acts.policy import TABLE
-from ledger.acts.standing_in import entered_rights
-from ledger.acts.typed_fields import body_schema, option_of, path_from
+from ledger.acts.proxy_entry import rights_open_to_proxy
 from ledger.english.descriptions import translate_description
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Receipt
@@ -75,7 +75,7 @@ _WIDTH = 100
 
 
 def list_of_acts() -> Iterator[str]:
-    """Yield every act once, under its subject."""
+    """Yield the help's list of commands: those of `SAMPLE_EXAMPLES`, then the rest by subject."""
     groups = {phrase("Năm loại dữ kiện, và ý kiến khác nhau"): [*SAMPLE_EXAMPLES]}
     groups |= {heading: [] for heading in _SUBJECTS.values()}
     for name in sorted(ACTIONS.keys() - SAMPLE_EXAMPLES.keys()):
@@ -83,9 +83,8 @@ def list_of_acts() -> Iterator[str]:
     column = max(map(len, ACTIONS))
     for heading, names in groups.items():
         yield join_messages("", (heading, ":"))
-        yield from (
-            join_messages("  ", ("", n.ljust(column), phrase(ACTIONS[n].says))) for n in names
-        )
+        for name in names:
+            yield join_messages("  ", ("", name.ljust(column), phrase(ACTIONS[name].says)))
         yield ""
     yield phrase("Ai được làm, các mục và ví dụ: thidua act VIỆC --help")
 
@@ -97,10 +96,10 @@ def help_of(action: Action) -> Iterator[str]:
     yield join_messages(": ", (action.name, phrase(action.says)))
     yield from ("", phrase("Ai được làm (--as NGƯỜI:ĐƠN_VỊ:VAI_TRÒ):"))
     for right in action.may:
-        description = join_messages(", ", (phrase(right.viet), phrase(right.whose)))
+        description = join_messages(", ", (phrase(right.viet), phrase(right.scope_text)))
         yield _help_row(right.role.value if right.role else "", description)
     names_body = any(right.behalf for right in action.may)
-    if entered_rights(TABLE[action.name], action.may) and not names_body:
+    if rights_open_to_proxy(TABLE[action.name], action.may) and not names_body:
         entering = phrase(
             "ghi thay các nơi trên, với --on-behalf-of và văn bản của nơi đó; việc của Hội đồng "
             "phải kèm bản đã ký: --attach document=TỆP"
@@ -154,7 +153,9 @@ def next_steps(action: Action, path: Mapping[str, str], receipt: Receipt) -> Ite
     """
     stream = receipt.events[0].stream if receipt.events else ""
     for following in (ACTIONS[name] for name in action.then):
-        in_stream = path_from(following, [(name, stream) for name in following.parameters[-1:]])
+        in_stream = path_parameters_from(
+            following, [(name, stream) for name in following.parameters[-1:]]
+        )
         codes = {name: code for name, code in in_stream.items() if code != stream} | {**path}
         options = (
             f"{option_of(name)} {codes[name]}" for name in following.parameters if name in codes
@@ -186,7 +187,7 @@ def _field_rows(name: str, field: Schema) -> Iterator[str]:
     record = field.get("items", field)
     if "printed" not in record["properties"]:
         for part, member in record["properties"].items():
-            mark = "*" * (part in record.get("required", ()))
+            mark = "*" if part in record.get("required", ()) else ""
             yield _help_row(f"    {part}={mark}", _describe_field(member))
 
 
@@ -200,7 +201,7 @@ def _describe_field(field: Schema) -> str:
     parts = (
         join_messages("", (phrase(field["title"]), ".")),
         both(hint, translate_description(hint)),
-        f"[{'|'.join(dict.fromkeys(choices))}]" * shows_choices,
+        f"[{'|'.join(dict.fromkeys(choices))}]" if shows_choices else "",
     )
     return join_messages(" ", filter(None, parts))
 

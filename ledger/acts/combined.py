@@ -1,14 +1,15 @@
-"""Combined acts (việc gộp): several acts recorded in one transaction, all of them or none.
+"""Combined commands (việc gộp): several commands ("acts") recorded in one transaction.
 
-    whole = Combined(desk)
+    whole = CombinedCommand(desk)
     with whole.part() as part:
         hold(part, season, meeting, ...)
     with whole.part() as part:
         agree(part, season, cluster, meeting=meeting, ...)
     return whole.record()
 
-Each part is the function of an act that exists on its own, so its rules are in one place. It sees
-what the parts before it decided, as if that were recorded already.
+Each part calls the handler of an existing command, so its rules are in one place. It sees what the
+parts before it decided, as if that were recorded already. A `Desk` is a command's context, a
+`Mandate` its metadata (author, date, source document), and an `Act` one decision on one stream.
 
 The faults of all parts are reported together. A part must not store the position of another event
 of the same act, because positions are known only once everything is recorded. That is why reporting
@@ -22,26 +23,26 @@ from typing import Any
 
 from pydantic import ValidationError
 
-from ledger.acts.act import ACTIONS, ENVELOPE, Desk, carry_out, scope_named
-from ledger.acts.judging import dry_run
+from ledger.acts.act import ACTIONS, Desk, carry_out, handler_fields, resolve_scope
+from ledger.acts.custom_regulations import adapted_rights
+from ledger.acts.dry_runs import dry_run
 from ledger.acts.policy import TABLE
-from ledger.acts.standing_in import authorise
-from ledger.acts.steps import holders
+from ledger.acts.proxy_entry import authorise
 from ledger.journal.journal import Act, Decided, Journal, Mandate, Receipt
 from ledger.journal.overlay import Overlay
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Event
-from ledger.kernel.refusals import Conflict, Faults, Moved, Path, Refused, Stale
+from ledger.kernel.refusals import Conflict, Faults, Path, Refused, Stale, StreamChanged
 
 
-class Gathering(Overlay):
+class BufferingJournal(Overlay):
     """A journal overlay that buffers each part's events, and shows them to the later parts."""
 
     def __init__(self, journal: Journal, *, snapshot: bool = False) -> None:
         """Read the events of the given journal, which records everything at the end."""
         super().__init__(journal, snapshot=snapshot)
-        self.gathered: list[AnyRecorded] = []
+        self.buffered_events: list[AnyRecorded] = []
         self.acts: list[Act[Any]] = []
         self.relies_on: dict[str, int] = {}
         """The versions that the acts relied on, as they were before all of them."""
@@ -64,28 +65,27 @@ class Gathering(Overlay):
         for stream, version in {**read_versions, **(relies_on or {})}.items():
             # Subtract the buffered events, to get the version that the real journal has.
             self.relies_on.setdefault(stream, version - len(self.appended.get(stream, ())))
-        self.acts += [
-            replace(
-                _with_fixed_events(act, events, len(self.gathered)),
-                on_behalf_of=mandate.on_behalf_of,
-                represented=mandate.represented,
+        for act, events in zip(acts, run.outcomes, strict=True):
+            mandate = act.apply_overrides(under)
+            fixed_act = _with_fixed_events(act, events, len(self.buffered_events))
+            self.acts.append(
+                replace(
+                    fixed_act, on_behalf_of=mandate.on_behalf_of, represented=mandate.represented
+                )
             )
-            for act, events in zip(acts, run.decided, strict=True)
-            for mandate in [act.under(under)]
-        ]
-        self.gathered += run.events
+        self.buffered_events += run.events
         for event in run.events:
             self.append(event)
         return Receipt(tuple(run.events))
 
 
-class Combined:
+class CombinedCommand:
     """The parts of one act, which are recorded together."""
 
     def __init__(self, desk: Desk) -> None:
         """Take the context of the whole act."""
         self._desk = desk
-        self._journal = Gathering(desk.ledger.journal)
+        self._journal = BufferingJournal(desk.ledger.journal)
         self._ledger = desk.ledger.over(self._journal)
 
     @contextmanager
@@ -96,7 +96,7 @@ class Combined:
             try:
                 yield desk
             except (Refused, Conflict) as error:
-                if isinstance(error, Stale | Moved):
+                if isinstance(error, Stale | StreamChanged):
                     raise
                 desk.faults.add(error)
                 desk.faults.refuse()
@@ -105,7 +105,8 @@ class Combined:
     def clerks_part(self, *path: str | int) -> Iterator[Desk]:
         """Yield the context for a part that a secretariat clerk records in their own name.
 
-        It is not on anyone's behalf, and cites no source document.
+        It is not on anyone's behalf, and cites no source document. If the secretariat did not
+        submit the command, the part keeps the command's metadata.
         """
         mandate, first = self._desk.mandate, len(self._journal.acts)
         if (author := mandate.clerk or mandate.by).role is Role.STANDING_BODY:
@@ -115,9 +116,9 @@ class Combined:
         with self.part(*path) as part:
             yield replace(part, mandate=mandate)
         acts = self._journal.acts
-        acts[first:] = [replace(act, mandate=act.under(mandate)) for act in acts[first:]]
+        acts[first:] = [replace(act, mandate=act.apply_overrides(mandate)) for act in acts[first:]]
 
-    def put(
+    def add_command(
         self,
         name: str,
         body_path: Path,
@@ -146,18 +147,18 @@ class Combined:
             except ValidationError:
                 raise Refused(f"quá nhiều dòng cho việc «{action.says}»") from None
             path_values = action.parse_path(arguments)
-            fields = {field: value for field, value in request if field not in ENVELOPE}
+            fields = handler_fields(request)
             scope = replace(
-                scope_named(action, part.ledger, path_values, fields, mandate), act=name
+                resolve_scope(action, part.ledger, path_values, fields, mandate), act=name
             )
-            may = holders(scope, name)
+            may = adapted_rights(scope, name)
             mandate = authorise(part.ledger, TABLE[name], may, mandate, scope, fields)
             paper = self._desk.mandate.source or (part_mandate.source if part_mandate else None)
             mandate = replace(mandate, source=paper)  # one paper for all parts
             carry_out(action, replace(part, mandate=mandate, scope=scope), path_values, fields)
 
     @contextmanager
-    def stand_in_part(self) -> Iterator[Desk]:
+    def placeholder_part(self) -> Iterator[Desk]:
         """Yield the context for a placeholder for a refused part; its errors are ignored.
 
         This lets the parts that depend on it be validated too. The command is refused in any case.
@@ -191,4 +192,4 @@ def _with_fixed_events(act: Act[Any], decided_events: Sequence[Decided], offset:
 
 
 def _with_offset(event: Callable[[int], Event], offset: int) -> Callable[[int], Event]:
-    return lambda first: event(first + offset)
+    return lambda first: event(first + offset)  # `first` is the command's first position

@@ -9,10 +9,14 @@ from collections import defaultdict
 from collections.abc import Container, Sequence
 from typing import Any
 
-from ledger.acts.awarding.award_flags import CAUSES, flags_after
+from ledger.acts.awarding.award_flags import CAUSES, review_flags_after
 from ledger.acts.context import ActContext
-from ledger.acts.judging import events_of
-from ledger.acts.scoring.recomputing import comparing_in, lines_after, versions
+from ledger.acts.dry_runs import events_of
+from ledger.acts.scoring.recomputing import (
+    comparing_sets_of_clusters,
+    plan_recomputation,
+    stream_versions,
+)
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.party_rating import PartyRating
@@ -22,7 +26,7 @@ from ledger.journal.journal import Act
 from ledger.kernel.events import Histories, State
 from ledger.kernel.refusals import LedgerError
 from ledger.projections.projection import kind_of
-from ledger.rulebook.leaf import compares
+from ledger.rulebook.leaf import is_against_leader
 
 
 def consequences(
@@ -34,12 +38,16 @@ def consequences(
     for optimistic concurrency. Award streams in `exempt_awards` are never flagged. Nothing is
     recorded here.
     """
+    # A party rating is the grade of a party organisation, which may cover several units.
     cards, ratings = (_histories(desk, kind, acts) for kind in (Scorecard, PartyRating))
-    reliance = versions(ratings)
-    criteria = comparing_in(
+    rating_versions = stream_versions(ratings)
+    criteria = comparing_sets_of_clusters(
         desk, {Cluster.part(a.stream, "cluster") for a in acts if Cluster.owns(a.stream)}
     )
-    rated_units = {s: {unit for r in h for unit in r.facts.concerns()} for s, h in ratings.items()}
+    rated_units = {
+        stream: {unit for event in history for unit in event.facts.concerns()}
+        for stream, history in ratings.items()
+    }
     # Dry-run the decisions: only their events show which units a new party rating covers, and
     # which criteria set a self-score uses.
     for act in acts:
@@ -54,19 +62,19 @@ def consequences(
                     act, Scorecard.folded(act.stream, cards[act.stream])
                 )
         except LedgerError:  # at these versions the journal will refuse it too, with all errors
-            return [], reliance | versions(cards)
+            return [], rating_versions | stream_versions(cards)
 
-    lines = lines_after(desk, acts, cards, criteria)
+    lines = plan_recomputation(desk, acts, cards, criteria)
     # Map each award stream to the changed streams that it may depend on.
     grounds = defaultdict[str, set[str]](set)
     for act in (*acts, *lines.acts):
-        if kind_of(act.stream) in CAUSES:
+        if kind_of(act.stream) in CAUSES:  # the stream types that can affect an award
             _, season, code = act.stream.split("/")
             for unit in sorted(rated_units.get(act.stream, [code])):
                 if (award := Award.stream_id(season, unit)) not in exempt_awards:
                     grounds[award].add(act.stream)
-    flags, read_versions = flags_after(desk, [*acts, *lines.acts], grounds)
-    return [*lines.acts, *flags], read_versions | lines.reliance | reliance
+    flags, read_versions = review_flags_after(desk, [*acts, *lines.acts], grounds)
+    return [*lines.acts, *flags], read_versions | lines.relies_on | rating_versions
 
 
 def _histories(desk: ActContext, kind: type[State], acts: Sequence[Act[Any]]) -> Histories:
@@ -84,5 +92,7 @@ def _comparing_criteria_submitted(act: Act[Scorecard], card: Scorecard) -> list[
     events = events_of(act.decision(card)) if card.stage in OPEN_FOR_UNIT else ()
     submissions = (event for event in events if isinstance(event, SelfScoreSubmitted))
     return [
-        event.criteria for event in submissions if any(compares(line.rule) for line in event.lines)
+        event.criteria
+        for event in submissions
+        if any(is_against_leader(line.rule) for line in event.lines)
     ]

@@ -20,7 +20,7 @@ class ActContext:
     scope: Scope
 
     @property
-    def in_office(self) -> tuple[Actor, date]:
+    def actor_to_authorise(self) -> tuple[Actor, date]:
         """Return whose permissions to check, and as of which date.
 
         That is the clerk as of today if a clerk enters the command for someone else, and

@@ -9,13 +9,15 @@ from collections.abc import Iterator, Mapping
 from pydantic import BaseModel
 
 from ledger.kernel.refusals import Path, Refused
-from ledger.text.damage import damage_typed
+from ledger.text.damage import typed_text_damage
 
 
 def damaged_texts(body: BaseModel) -> list[Refused]:
     """Return an error, with its field path, for each garbled string in a request body."""
     return [
-        Refused(says, path=path) for path, text in _texts(body, ()) if (says := damage_typed(text))
+        Refused(says, path=path)
+        for path, text in _texts(body, ())
+        if (says := typed_text_damage(text))
     ]
 
 

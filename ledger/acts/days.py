@@ -1,13 +1,18 @@
 """Validate a command's dates (ngày): not in the future, and in order with earlier events.
 
-Every date field is a `PastDay` or an `EffectiveDay`; otherwise the program fails at import.
-An event type lists in `follows` the event types that must not be dated after it. A date
-that was filled in automatically (`dated` is false) says when an event was entered, not
-when it happened, so it is not compared.
+Officials often enter a document days after it was signed, so events can arrive out of date order.
+A command's date is `on`. If nobody chose it (`dated` is false), it only says when the command was
+entered, and is not compared. An event may also have a date of its own, in the field that its
+type's `happened` names. There are four checks:
 
-An event must also not replace a value that a later-dated event has set (ADR 66). Such a
-pair, recorded in the opposite order to its dates, is an "inversion". A "step" is a stored
-event, a "card" a scorecard, and a "line" one of its criteria.
+- No future dates. Each date field has a `DayMark` that says whether it may lie ahead.
+- Order. An event must not be dated before the event types that it `follows`, nor before the events
+  that it cites by position in its `goes_back` fields.
+- No "inversion": an event must not replace a value that a later-dated event has set (ADR 66).
+- A change to a scorecard that builds on later-dated points may belong earlier in its history.
+
+The last three wrap a "decision", a function from a stream's state to new events. A stored event's
+payload is its `facts`. A payload's `goes_by_total` is set if it confirms a scorecard's total.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -18,9 +23,9 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 
 from pydantic import BaseModel
 
-from ledger.acts.judging import events_of
+from ledger.acts.dry_runs import events_of
 from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, Scorecard
-from ledger.aggregates.scorecard.movements import starts_from
+from ledger.aggregates.scorecard.movements import depends_on_points_of
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both, extend_message
@@ -46,11 +51,14 @@ def day_fields(model: type[BaseModel]) -> tuple[DayField, ...]:
     """Return every date field of a body, at any depth."""
     date_fields: list[DayField] = []
     for name, field in model.model_fields.items():
-        for mark, inner in _date_marks(field.annotation, tuple(field.metadata)):
-            if inner is None:
+        for mark, nested_model in _date_marks(field.annotation, tuple(field.metadata)):
+            if nested_model is None:
                 date_fields.append(DayField((name,), mark))
-            else:
-                date_fields += [DayField((name, *d.path), d.mark) for d in day_fields(inner)]
+                continue
+            date_fields += [
+                DayField((name, *nested_field.path), nested_field.mark)
+                for nested_field in day_fields(nested_model)
+            ]
     return tuple(date_fields)
 
 
@@ -67,7 +75,7 @@ def _date_marks(
             yield from _date_marks(argument, marks)
     elif isinstance(hint, type) and issubclass(hint, date | str):
         mark = next((m for m in marks if isinstance(m, DayMark)), None)
-        if mark is not None or issubclass(hint, date):  # a month, such as 2024-11
+        if mark is not None or issubclass(hint, date):  # a marked string is a month: 2024-11
             yield mark, None
     elif isinstance(hint, type) and issubclass(hint, BaseModel):
         yield None, hint
@@ -80,25 +88,25 @@ def _past_date_fields(model: type[BaseModel]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(past))
 
 
-def after(last: date, body: BaseModel, path: Path = ()) -> Iterator[tuple[Path, date]]:
+def dates_after(last: date, body: BaseModel, path: Path = ()) -> Iterator[tuple[Path, date]]:
     """Yield (field path, date) for each date in a body that must be past but is after `last`."""
     for name in _past_date_fields(type(body)):
-        yield from _dates_after(last, getattr(body, name), (*path, name))
+        yield from _dates_after_in_value(last, getattr(body, name), (*path, name))
 
 
-def _dates_after(last: date, value: object, path: Path) -> Iterator[tuple[Path, date]]:
+def _dates_after_in_value(last: date, value: object, path: Path) -> Iterator[tuple[Path, date]]:
     if isinstance(value, BaseModel):
-        yield from after(last, value, path)
+        yield from dates_after(last, value, path)
     elif isinstance(value, tuple):
         for index, element in enumerate(value):
-            yield from _dates_after(last, element, (*path, index))
-    elif isinstance(value, str) and f"{last:%Y-%m}" < value:
+            yield from _dates_after_in_value(last, element, (*path, index))
+    elif isinstance(value, str) and f"{last:%Y-%m}" < value:  # a month, such as 2024-11
         yield path, date.fromisoformat(f"{value}-01")
     elif isinstance(value, date) and value > last:
         yield path, value
 
 
-def ahead(path: Path, day: date, today: date) -> Refused:
+def future_date_error(path: Path, day: date, today: date) -> Refused:
     """Return the refusal of a date in the future."""
     return Refused(
         both(
@@ -112,7 +120,7 @@ def ahead(path: Path, day: date, today: date) -> Refused:
     )
 
 
-def in_order[S: State](
+def with_order_check[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], on: date, *, dated: bool
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Return a decision that refuses events dated before the events that they follow."""
@@ -128,102 +136,137 @@ def in_order[S: State](
 
 
 class BehindLaterStep(Exception):  # noqa: N818 — it is no error: the act may belong further up
-    """Signals that a dated command depends on points set by an event with a later date."""
+    """Signals that a command builds on later-dated points, so it may belong earlier in history."""
 
 
 def is_later(step: AnyRecorded, day: date) -> bool:
-    """Return whether an event's author gave it a date after `day`; derived events never count."""
-    return step.facts.nature != "DERIVED" and (stated_day(step) or day) > day
+    """Return whether a stored event's author dated it after `day`; derived events never count."""
+    return step.facts.nature != "DERIVED" and _is_dated_after(step, day)
+
+
+def _is_dated_after(recorded: AnyRecorded, day: date) -> bool:
+    authors_day = stated_day(recorded)
+    return authors_day is not None and authors_day > day
 
 
 def later_reprimands(event: Event, past: Sequence[AnyRecorded], day: date) -> list[AnyRecorded]:
-    """Return the later-dated reprimand events whose points the reprimand `event` starts from.
+    """Return the reprimand events after `day` that changed the same points as the new `event`.
 
-    They count even if their date was filled in automatically. The list is empty if any other
-    later event set the criterion, since its points may or may not include this reprimand.
+    A reprimand deducts points, and its reversal restores them. They count here even if their date
+    was filled in automatically. The list is empty if `event` is neither. It is also empty if some
+    other later event set the criterion, since its points may or may not include this reprimand.
     """
-    kinds = ReprimandApplied, ReprimandReversed
-    if not isinstance(event, kinds):
+    reprimand_types = ReprimandApplied, ReprimandReversed
+    if not isinstance(event, reprimand_types):
         return []
-    later = [step for step in past if step.on > day and starts_from(event, step.facts)]
-    return later if all(isinstance(step.facts, kinds) for step in later) else []
+    later_changes = [
+        stored_event
+        for stored_event in past
+        if stored_event.on > day and depends_on_points_of(event, stored_event.facts)
+    ]
+    are_all_reprimands = all(
+        isinstance(stored_event.facts, reprimand_types) for stored_event in later_changes
+    )
+    return later_changes if are_all_reprimands else []
 
 
-def not_behind[S: State](
+def with_later_points_check[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], on: date
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Wrap a scorecard decision to raise `BehindLaterStep` if it builds on later-dated points."""
 
     def decide(card: S) -> Decided | Sequence[Decided]:
         events = decision(card)
-        later = [step.facts for step in card.past if step.on > on and is_later(step, on)]
+        later_events = [
+            stored_event
+            for stored_event in card.past
+            if stored_event.on > on and is_later(stored_event, on)
+        ]
         for event in events_of(events):
-            is_behind = any(starts_from(event, step) for step in later)
-            if is_behind or later_reprimands(event, card.past, on):
+            if any(depends_on_points_of(event, later.facts) for later in later_events):
+                raise BehindLaterStep
+            if later_reprimands(event, card.past, on):
                 raise BehindLaterStep
         return events
 
     return decide
 
 
-def overruling_nothing[S: State](
+def with_inversion_check[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], mandate: Mandate, void: set[int]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Wrap a decision so that it refuses to replace a value set by a later-dated event.
 
-    `void` collects the positions that the decisions of this transaction void; those are ignored.
+    `mandate` has the command's author and date. `void` is shared by a transaction's decisions: it
+    collects the positions of the events that they void, which the check then ignores.
     """
 
     def decide(state: S) -> Decided | Sequence[Decided]:
         try:
             events = decision(state)
         except Refused as refused:
-            # If later-dated events caused the refusal, add advice on reordering. Scorecards need
-            # none, because a late document can be inserted into their history at its own date.
-            is_card = Scorecard.owns(state.stream)
-            if (
-                mandate.dated
-                and not is_card
-                and (later := _blocking_later_events(decision, state, mandate.on))
-            ):
-                *others, last = refused.errors
-                advice = both(
-                    f". {_reordering_advice(later)}",
-                    f"Event {later[-1].position}, of a later day, is in the way.",
-                )
-                refused.tell([*others, last._replace(says=extend_message(last.says, after=advice))])
+            # Scorecards need no advice: a late document can be inserted into their history.
+            if mandate.dated and not Scorecard.owns(state.stream):
+                _add_reordering_advice(refused, _blocking_later_events(decision, state, mandate.on))
             raise
         for event in events_of(events):
             if type(event) is EnteredInError:
                 void.add(event.position)
-            elif any(not setting.is_line for setting in event.sets) and (
-                mandate.dated or event.happened
-            ):
-                # Pretend that the event is the stream's last, and look for inversions with it.
-                new = AnyRecorded(
-                    stream=state.stream,
-                    position=LAST_POSITION,
-                    topic=event.topic,
-                    facts=event,
-                    on=mandate.on,
-                    dated=mandate.dated,
-                    by=mandate.by,
-                    version=0,
-                    recorded_at=_NEVER,
-                )
-                for inversion in inversions(
-                    [*(step for step in state.past if step.position not in void), new]
-                ):
-                    if inversion.older is new and inversion.is_impossible:
-                        raise overrules(inversion)
+            elif _needs_inversion_check(event, mandate):
+                _require_no_inversion(event, state, mandate, void)
         return events
 
     return decide
 
 
-def overrules(inversion: Inversion) -> Refused:
+def _needs_inversion_check(event: Event, mandate: Mandate) -> bool:
+    """Return whether an event sets a value outside scorecards, and has a date to compare.
+
+    A change of points is accepted out of date order, because it may be a further deduction.
+    """
+    sets_other_value = any(not setting.changes_scorecard for setting in event.sets)
+    return sets_other_value and bool(mandate.dated or event.happened)
+
+
+def _add_reordering_advice(refused: Refused, blocking_events: Sequence[AnyRecorded]) -> None:
+    """If later-dated events caused a refusal, append to its last error how to get past them."""
+    if not blocking_events:
+        return
+    *other_errors, last_error = refused.errors
+    advice = both(
+        f". {_reordering_advice(blocking_events)}",
+        f"Event {blocking_events[-1].position}, of a later day, is in the way.",
+    )
+    message = extend_message(last_error.says, after=advice)
+    refused.tell([*other_errors, last_error._replace(says=message)])  # replaces its errors
+
+
+def _require_no_inversion(event: Event, state: State, mandate: Mandate, void: set[int]) -> None:
+    """Raise Refused if `event`, as the stream's last, would replace a later-dated value."""
+    new = AnyRecorded(  # the event as if it were stored, with placeholders for version and time
+        stream=state.stream,
+        position=LAST_POSITION,
+        topic=event.topic,
+        facts=event,
+        on=mandate.on,
+        dated=mandate.dated,
+        by=mandate.by,
+        version=0,
+        recorded_at=_NEVER,
+    )
+    valid_events = (
+        stored_event for stored_event in state.past if stored_event.position not in void
+    )
+    for inversion in inversions([*valid_events, new]):
+        # `older` is the event with the earlier date. `is_impossible`: authors gave both dates.
+        if inversion.older is new and inversion.is_impossible:
+            raise inversion_error(inversion)
+
+
+def inversion_error(inversion: Inversion) -> Refused:
     """Return the refusal for an event that would replace one with a later date."""
-    older, later, (day, its_day) = inversion.older, inversion.later, inversion.days
+    older, later = inversion.older, inversion.later
+    day, its_day = inversion.days
     return Refused(
         both(
             f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
@@ -242,33 +285,38 @@ def _blocking_later_events[S: State](
     decision: Callable[[S], object], state: S, day: date
 ) -> list[AnyRecorded]:
     """Return the events dated after `day` if the decision succeeds without them, else []."""
-    later = [step for step in state.past if (stated_day(step) or day) > day]
+    later_events = [
+        stored_event for stored_event in state.past if _is_dated_after(stored_event, day)
+    ]
+    # Streams outside a season are registers, whose entries have their own periods of validity.
+    if not later_events or "season" not in state.stream_key:
+        return []
+    later_positions = [stored_event.position for stored_event in later_events]
     try:
-        if later and "season" in state.stream_key:  # registers go by periods
-            decision(state.folded(state.stream, state.past, [step.position for step in later]))
-            return later
+        decision(state.folded(state.stream, state.past, without=later_positions))
     except LedgerError:
-        pass
-    return []
+        return []
+    return later_events
 
 
-def _reordering_advice(later: Sequence[AnyRecorded]) -> str:
+def _reordering_advice(later_events: Sequence[AnyRecorded]) -> str:
     """Return Vietnamese advice on who can void the later events, to enter all in date order."""
-    if STREAMS[kind_of(later[0].stream)].final:
-        return "Muốn đổi thì ghi việc này với ngày hôm nay"
-    author, secretariat = later[0].by, Role.STANDING_BODY
-    are_own = all(step.by.body == author.body and step.facts.nature != "DERIVED" for step in later)
-    is_locked = any(step.facts.goes_by_total for step in later)
-    also = (
-        f" hoặc {author.body}"
-        if are_own and author.role is not secretariat and not is_locked
-        else ""
+    first_event = later_events[0]
+    if STREAMS[kind_of(first_event.stream)].final:  # this stream's events cannot be voided
+        return "Muốn đổi thì ghi việc này với ngày hôm nay"  # "To change it, use today's date"
+    author, secretariat = first_event.by, Role.STANDING_BODY
+    wrote_them_all = all(
+        later.by.body == author.body and later.facts.nature != "DERIVED" for later in later_events
     )
-    numbers = ", ".join(str(step.position) for step in later)
+    is_total_confirmed = any(later.facts.goes_by_total for later in later_events)
+    author_may_void = wrote_them_all and not is_total_confirmed
+    or_author = f" hoặc {author.body}" if author_may_void and author.role is not secretariat else ""
+    positions = ", ".join(str(later.position) for later in later_events)
+    # It says: if the dates are right, the secretariat or author voids these, and all are reentered.
     return (
-        f"Nếu các ngày đều đúng và cần ghi đủ, {secretariat.viet}{also} "
+        f"Nếu các ngày đều đúng và cần ghi đủ, {secretariat.viet}{or_author} "
         "bỏ việc có ngày muộn hơn (sự "
-        f"kiện số {numbers}) ở «Sửa sai», rồi ghi lại theo thứ tự ngày"
+        f"kiện số {positions}) ở «Sửa sai», rồi ghi lại theo thứ tự ngày"
     )
 
 
@@ -279,10 +327,14 @@ def _must_follow(event: Event, past: Sequence[AnyRecorded], on: date, *, is_date
     # If the day is the command's own date, blame `on`: the author may have given no other date.
     date_field = event.happened if day != on else None
     for earlier in _predecessors(event, past):
-        plan_field = earlier.facts.planned
-        if plan_field and getattr(earlier.facts, plan_field) < earlier.on:
-            continue
-        must_not_precede(day, earlier, field=date_field or "on")
+        if not _is_late_plan(earlier):  # a plan written after the fact sets no lower limit
+            must_not_precede(day, earlier, field=date_field or "on")
+
+
+def _is_late_plan(recorded: AnyRecorded) -> bool:
+    """Return whether an event schedules something for a day before the event's own date."""
+    scheduled_day_field = recorded.facts.planned
+    return bool(scheduled_day_field and getattr(recorded.facts, scheduled_day_field) < recorded.on)
 
 
 def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
@@ -303,39 +355,50 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
         )
 
 
-def out_of_order(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+def later_dated_predecessors(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
     """Return the stored events that the dry-run `events` build on, but that are dated later.
 
-    Their author stated no date, or they only set points. So web pages ask the user about them, and
-    the command is not refused.
+    These are the cases that the checks above let pass: a date was filled in automatically, or the
+    stored event only set points that the new one uses. Web pages ask the user about them.
     """
-    histories = ledger.journal.histories([*{step.stream for step in events}])
-    later = {}
-    for new in (step for step in events if step.facts.follows and step.stands_at == step.position):
-        past = standing(histories[new.stream])
-        line = getattr(new.facts, "criterion", None)
-        figures = (
-            step
-            for step in past
-            if hasattr(step.facts, "after") and hasattr(step.facts, "criterion")
-        )
-        used_points = (
-            step for step in figures if new.facts.goes_by_total or step.facts.criterion == line
-        )
-        line_changes = (
-            step for step in past if new.facts.goes_by_total and _moves_lines(step.facts)
-        )
-        for earlier in (*_predecessors(new.facts, past), *used_points, *line_changes):
-            day, before = (
-                _occurrence_day(step.facts, step.on, is_dated=True) or step.on
-                for step in (new, earlier)
-            )
-            if day < before and not earlier.facts.planned:
-                later[earlier.position] = earlier
-    return [*later.values()]
+    histories = ledger.journal.histories([*{new.stream for new in events}])
+    predecessors_by_position = {}
+    for new in events:
+        is_appended = new.stands_at == new.position  # and not inserted earlier in the history
+        if not (new.facts.follows and is_appended):
+            continue
+        past = standing(histories[new.stream])  # without voided events
+        for earlier in (*_predecessors(new.facts, past), *_sources_of_points(new.facts, past)):
+            is_plan = earlier.facts.planned
+            if _best_known_day(new) < _best_known_day(earlier) and not is_plan:
+                predecessors_by_position[earlier.position] = earlier
+    return [*predecessors_by_position.values()]
 
 
-def _moves_lines(event: Event) -> bool:
+def _best_known_day(recorded: AnyRecorded) -> date:
+    """Return an event's own date, or else its command's, even if nobody chose that."""
+    return _occurrence_day(recorded.facts, recorded.on, is_dated=True) or recorded.on
+
+
+def _sources_of_points(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
+    """Yield the events that set points that `event` uses: its criterion's, or for a total, any."""
+    criterion = getattr(event, "criterion", None)
+    for stored_event in past:
+        sets_one_criterion = hasattr(stored_event.facts, "after") and hasattr(
+            stored_event.facts, "criterion"
+        )
+        if sets_one_criterion and (
+            event.goes_by_total or stored_event.facts.criterion == criterion
+        ):
+            yield stored_event
+    if event.goes_by_total:
+        yield from (
+            stored_event for stored_event in past if _changes_listed_criteria(stored_event.facts)
+        )
+
+
+def _changes_listed_criteria(event: Event) -> bool:
+    """Return whether an event has a list of criteria, and changes the points of one of them."""
     lines = getattr(event, "lines", ())
     return any(hasattr(line, "after") and line.after != line.before for line in lines)
 
@@ -346,16 +409,15 @@ def _predecessors(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyReco
     These are the latest event of each type that it follows, on the same subject, and the
     events that it refers to by position.
     """
-    for kind in event.comes_after():
-        matches = (
-            step
-            for step in reversed(past)
-            if isinstance(step.facts, kind) and _have_same_subject(step.facts, event)
-        )
-        if (last := next(matches, None)) is not None:
-            yield last
+    for event_type in event.comes_after():
+        for stored_event in reversed(past):
+            if isinstance(stored_event.facts, event_type) and _have_same_subject(
+                stored_event.facts, event
+            ):
+                yield stored_event
+                break
     cited_positions = {getattr(event, name) for name in event.goes_back}
-    yield from (step for step in past if step.position in cited_positions)
+    yield from (stored_event for stored_event in past if stored_event.position in cited_positions)
 
 
 def _occurrence_day(event: Event, on: date, *, is_dated: bool) -> date | None:

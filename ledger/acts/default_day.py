@@ -17,13 +17,13 @@ from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
-from ledger.kernel.fields import plain
+from ledger.kernel.fields import bare_type
 from ledger.kernel.values import DocumentRef, printed_day, viet_day
 from ledger.ledger import Ledger
 
 _PAPERS = ("source", "replacement", "letter", "recall", "minutes", "document", "certificate")
 """Fields that can hold the source document, by priority. Lists of documents are only evidence."""
-OWN_DAYS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
+ACTION_DAY_FIELDS = ("sent_on", "held_on", "adopted_on", "registered_on", "received_on")
 """Fields with the date on which something was actually done, such as sending a report."""
 _MINUTES = re.compile(r"(?i)biên bản (?!.*(?:kiểm tra|thanh tra|vi phạm|làm việc))")
 """Matches the title of meeting minutes, but not of an inspection, violation or working record."""
@@ -33,25 +33,28 @@ class PaperDay(NamedTuple):
     """The date and printed title of a source document, and the command's resulting date."""
 
     day: date
-    paper: str
+    title: str
     act_day: date
-    """The paper's day, or a later day on which the request says that it was sent."""
+    """The latest of the document's date and the request's `ACTION_DAY_FIELDS` dates."""
 
 
 @cache
-def recorded_papers(act: str) -> tuple[str, ...]:
-    """Return the fields of an act whose paper gives its day, the strongest first.
+def dating_paper_fields(act: str) -> tuple[str, ...]:
+    """Return the fields of the command `act` whose document can date it, by priority.
 
-    A paper that is received was signed on another day than that of its receipt.
+    `document` is left out if the command only cites it: a received letter, for example, was signed
+    on another day than that of its receipt.
 
-    >>> recorded_papers("paper.recall")[-1], "document" in recorded_papers("complaint.receive")
-    ('recall', False)
-    >>> "document" in recorded_papers("scorecard.apply-reprimand")  # the code of a paper
+    >>> dating_paper_fields("paper.recall")[-1]
+    'recall'
+    >>> "document" in dating_paper_fields("complaint.receive")
+    False
+    >>> "document" in dating_paper_fields("scorecard.apply-reprimand")  # the code of a paper
     False
     """
     fields = ACTIONS[act].body.model_fields
     cites = ACTIONS[act].offer.done_now or "received_on" in fields or act.startswith("paper.")
-    papers = {name for name, field in fields.items() if plain(field.annotation) is DocumentRef}
+    papers = {name for name, field in fields.items() if bare_type(field.annotation) is DocumentRef}
     return tuple(name for name in _PAPERS if name in papers and not (cites and name == "document"))
 
 
@@ -65,7 +68,7 @@ def paper_day(act: str, body: BaseModel, *, reads_titles: bool = False) -> Paper
     def day_of(paper: DocumentRef) -> date | None:
         return paper.date or (printed_day(paper.printed) if reads_titles else None)
 
-    papers: list[DocumentRef | None] = [getattr(body, name) for name in recorded_papers(act)]
+    papers: list[DocumentRef | None] = [getattr(body, name) for name in dating_paper_fields(act)]
     if act == "cluster.adjust":
         documents, has_table = dict(body)["documents"], dict(body)["table"]
         papers += (
@@ -77,13 +80,13 @@ def paper_day(act: str, body: BaseModel, *, reads_titles: bool = False) -> Paper
         papers += batch
     for paper in filter(None, papers):
         if day := day_of(paper):
-            return PaperDay(day, paper.printed, max([day, *own_days(body)]))
+            return PaperDay(day, paper.printed, max([day, *action_days(body)]))
     return None
 
 
-def own_days(body: BaseModel) -> list[date]:
-    """Return the values of the `OWN_DAYS` fields that the request fills in."""
-    return [day for name in OWN_DAYS if (day := getattr(body, name, None))]
+def action_days(body: BaseModel) -> list[date]:
+    """Return the values of the `ACTION_DAY_FIELDS` fields that the request fills in."""
+    return [day for name in ACTION_DAY_FIELDS if (day := getattr(body, name, None))]
 
 
 def session_day(
@@ -93,8 +96,8 @@ def session_day(
     fields = dict(body)
     if act.endswith(".record-ballot") and fields["meeting"]:
         return ledger.state(Meeting, path_values["season"], fields["meeting"]).held_on
-    is_roll = act == "meeting.hold" and fields["kind"] is MeetingKind.COUNCIL
-    return fields["held_on"] if is_roll else None
+    is_council_attendance = act == "meeting.hold" and fields["kind"] is MeetingKind.COUNCIL
+    return fields["held_on"] if is_council_attendance else None
 
 
 def with_default_day(
@@ -102,9 +105,9 @@ def with_default_day(
 ) -> tuple[BaseModel, str | None]:
     """Return a request with the day of its session or document in `on`, and a notice of that.
 
-    The request is unchanged if it has a day or nothing gives one. So is a correction, which keeps
-    the day of the entry that it replaces. A document that is only evidence gives no day, but a
-    notice that today was taken.
+    The request is unchanged if it has a day, nothing gives one, or the day is too far ahead. So is
+    a correction, which keeps the day of the entry that it replaces. A document that is only
+    evidence gives no day; if it is older than today, the notice says that today was taken.
     """
     fields = dict(body)
     today = ledger.today()
@@ -115,7 +118,7 @@ def with_default_day(
     if meeting_day and (paper or meeting_day != today):
         day, origin, english = meeting_day, "phiên họp", "its session"
     elif paper:
-        day, origin, english = paper.act_day, f"«{paper.paper}»", f"«{paper.paper}»"
+        day, origin, english = paper.act_day, f"«{paper.title}»", f"«{paper.title}»"
     else:
         return body, _dated_today_notice(fields.get("documents", ()), today)
     if day > today and day > ledger.latest_day():  # A date field with this day is refused later.

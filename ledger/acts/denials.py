@@ -12,14 +12,14 @@ from datetime import date
 from ledger.acts.rights import LEADS, Right, granted_role
 from ledger.acts.scope import Scope, cluster_of
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.aggregates.role_binding import HeldRole, RoleBinding
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.bilingual import both
 from ledger.ledger import Ledger
 from ledger.rulebook.leadership import VIET_LEADS, Leads
 
 
-def why_not(
+def explain_denial(
     ledger: Ledger,
     may: tuple[Right, ...],
     actor: Actor,
@@ -44,8 +44,11 @@ def why_not(
     return _explain_out_of_scope(role_rights[0], actor, scope, standing)
 
 
-def giving_act(actor: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | None:
-    """Return the name of the command that would give the actor the role they lack, or None."""
+def command_granting_role(actor: Actor, on: date, scope: Scope, roles: RoleBinding) -> str | None:
+    """Return the name of the command that could lift a denial, or None.
+
+    It grants the missing role, fills a vacant lead, or admits a unit that has no cluster.
+    """
     if not roles.holds(actor.body, granted_role(actor.role), on):
         return "role.grant"
     lead, cluster = LEADS.get(actor.role), scope.cluster_state
@@ -56,7 +59,7 @@ def giving_act(actor: Actor, on: date, scope: Scope, roles: RoleBinding) -> str 
 
 def _explain_missing_role(actor: Actor, role: Role, roles: RoleBinding) -> str:
     """Explain that the person lacks a role on that day, and on which days they held it."""
-    days = [b.days() for b in roles.bindings if b.what == Held(actor.body, role)]
+    days = [b.days() for b in roles.bindings if b.what == HeldRole(actor.body, role)]
     role_name = f"vai trò {role.viet} của {actor.body}"
     if days:
         return both(
@@ -110,18 +113,18 @@ def _explain_out_of_scope(  # noqa: PLR0911 — one return for each thing a role
     right: Right, actor: Actor, scope: Scope, standing: Mapping[str, str]
 ) -> str:
     """Explain that the command's target lies outside what the author's right covers."""
-    if right.of == "recorder":
+    if right.scope == "recorder":
         event = scope.recorded
         recorder = f"{event.by.role.viet} {event.by.body}" if event else "người khác"
         return both(f"sự kiện này do {recorder} ghi", "Somebody else recorded the event.")
-    if right.of == "unit":
+    if right.scope == "unit":
         return both(
             f"việc này về đơn vị {scope.unit}, không phải {actor.body}",
             f"It concerns the unit {scope.unit}, not {actor.body}.",
         )
-    if right.of == "cluster":
+    if right.scope == "cluster":
         cluster_name = scope.cluster_state.names.last if scope.cluster_state else "cụm, khối nào"
-        if right.delegated:
+        if right.needs_delegation:
             return both(
                 f"cụm, khối trưởng của {cluster_name} chưa ủy quyền việc này trong ngày đó",
                 "The head has not delegated it for that day.",
@@ -130,7 +133,7 @@ def _explain_out_of_scope(  # noqa: PLR0911 — one return for each thing a role
             f"{actor.body} không phải là thành viên của {cluster_name} ngày đó",
             f"{actor.body} is not a member of the cluster on that day.",
         )
-    if right.of == "roles":
+    if right.scope == "roles":
         return both("sự kiện này không phải là việc phân quyền", "The event is not about roles.")
     if right.role is Role.COUNCIL:
         return both(

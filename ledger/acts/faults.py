@@ -1,7 +1,7 @@
 """Attach a command's validation errors (chỗ chưa đúng) to the fields of its request body.
 
 An aggregate names fields as it received them. These functions translate its error paths to the
-request as the author sent it.
+request as the author sent it. `error.tell` replaces an exception's list of errors in place.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
@@ -11,7 +11,7 @@ from typing import Annotated, Any, Union, get_args, get_origin
 
 from pydantic import BaseModel
 
-from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.required_fields import Needed, NeededWhen
 from ledger.journal.journal import Decided
 from ledger.kernel.events import State
 from ledger.kernel.refusals import Conflict, Fault, Path, Refused
@@ -20,7 +20,7 @@ HEADERS = frozenset({"If-Match", "Idempotency-Key"})
 """Parts of a request, outside its body and path, that an error may name."""
 
 
-def at_places[S: State](
+def with_line_paths[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]],
     field: str,
     places: Sequence[Path],
@@ -35,15 +35,15 @@ def at_places[S: State](
         try:
             return decision(state)
         except Refused, Conflict:
-            with placed_at(field, places):
+            with errors_at_line_paths(field, places):
                 raise
 
     return decide
 
 
 @contextmanager
-def placed_at(field: str, places: Sequence[Path]) -> Iterator[None]:
-    """Translate the paths of errors raised in a block, as `at_places` does for a decision."""
+def errors_at_line_paths(field: str, places: Sequence[Path]) -> Iterator[None]:
+    """Translate the paths of errors raised in a block, as `with_line_paths` does for a decision."""
     try:
         yield
     except (Refused, Conflict) as error:
@@ -51,7 +51,7 @@ def placed_at(field: str, places: Sequence[Path]) -> Iterator[None]:
         raise
 
 
-def of_part[S: State](
+def with_path_prefix[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], *way: str | int
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Wrap a decision so that the path of each of its errors is prefixed with `way`."""
@@ -66,7 +66,7 @@ def of_part[S: State](
     return decide
 
 
-def named_by[S: State](
+def with_errors_at_field[S: State](
     field: str, inner_fields: Collection[str], decision: Callable[[S], Decided | Sequence[Decided]]
 ) -> Callable[[S], Decided | Sequence[Decided]]:
     """Wrap a decision so that its errors about `inner_fields` point at `field` instead."""
@@ -94,7 +94,7 @@ def _relocate_path(path: Path, field: str, places: Sequence[Path]) -> Path:
             return path
 
 
-def lacking(body: BaseModel) -> Iterator[Fault]:
+def missing_field_faults(body: BaseModel) -> Iterator[Fault]:
     """Yield an error for each required field that was omitted."""
     for name, field in type(body).model_fields.items():
         mark = next((m for m in field.metadata if isinstance(m, Needed)), None)
@@ -116,7 +116,7 @@ def locate_faults(
         path = _existing_subpath(type(body), fault.path)
         if address and path == ("code",) and not hasattr(body, "code"):
             path = (address[-1],)
-        if path and part_of(type(body), path) is None and path[0] not in {*HEADERS, *address}:
+        if path and types_at_path(type(body), path) is None and path[0] not in {*HEADERS, *address}:
             path = ()  # a name used only by the decision, unknown to the author
         missing = len(path) == 1 and getattr(body, str(path[0]), "") is None
         mark = _requirement_if_omitted(body, path) if fault.code == Refused.code else None
@@ -142,10 +142,10 @@ def _existing_subpath(model: type[BaseModel], path: Path) -> Path:
     """Return the longest suffix, or else prefix, of `path` that `model` has, or else `path`."""
     shorter = [path[n:] for n in range(len(path))]
     shorter += [path[:n] for n in range(len(path) - 1, 0, -1)]
-    return next((way for way in shorter if part_of(model, way) is not None), path)
+    return next((way for way in shorter if types_at_path(model, way) is not None), path)
 
 
-def part_of(model: type[BaseModel], path: Path) -> tuple[Any, ...] | None:
+def types_at_path(model: type[BaseModel], path: Path) -> tuple[Any, ...] | None:
     """Return the types possible at the end of a path; None if the body has no such part."""
     hints: tuple[Any, ...] = (model,)
     for step in path:

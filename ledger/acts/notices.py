@@ -6,19 +6,20 @@ twice, and values that were assumed. A notice never blocks the command.
 A `Reckoning` is a read-only view of the ledger at one point in time; for a dry run it
 includes the unrecorded events. A unit's "grounds" are the facts that its awards depend on.
 An "inversion" is a pair of events recorded in the opposite order to their dates. A "paper"
-is a source document, a "card" a scorecard, and a "line" one of its criteria.
+is a source document, a "card" a scorecard, and a "line" one of its criteria. A "setting" is a
+value that an event sets and another can overwrite. `standing` drops a history's voided events.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from decimal import Decimal
 from functools import cache
 
-from ledger.acts.judging import Judging
+from ledger.acts.dry_runs import ValidatingJournal
 from ledger.aggregates.award import Award, AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
+from ledger.aggregates.document_register import is_same_numbered_document
 from ledger.aggregates.grade import GradeDecided
-from ledger.aggregates.paper import same_numbered
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
     CriterionAdjusted,
@@ -28,7 +29,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import is_early, lines_set
+from ledger.aggregates.scorecard.movements import is_early_decision, line_movements
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.season import Season, SeasonOpened
 from ledger.journal.checking.checked_reads import Damaged
@@ -36,13 +37,14 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.setting import SettingKey
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import result_around
-from ledger.projections.eligibility import known_now, own_streams, verdict_for
+from ledger.projections.cluster_result import result_of_units_cluster
+from ledger.projections.conflict_marks import MARKING
+from ledger.projections.eligibility import load_known_facts, unit_eligibility_streams, verdict_for
 from ledger.projections.history import units_of
 from ledger.projections.inversions import days_of, inversions
-from ledger.projections.marks import MARKING
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import documents_of
@@ -50,16 +52,25 @@ from ledger.questions.awarding.award_grounds import case_without, facts_after
 from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
     conflicts_in,
+    criteria_version_conflicts,
     ground_conflicts,
-    on_other_criteria,
-    out_of_order,
+    out_of_order_conflict,
     quote_with_position,
 )
-from ledger.questions.disagreements.disputed import adjusted_after_keeping, keeping_decisions
+from ledger.questions.disagreements.disputed_facts import (
+    adjusted_after_keeping,
+    decisions_without_points,
+)
 
-_OF_ANY_SEASON = {"party-organisation", "paper", "conduct", "matter", "reprimand"}
+_CROSS_SEASON_KINDS = {"party-organisation", "paper", "conduct", "matter", "reprimand"}
+"""The kinds of stream whose events can affect awards in any season."""
+_SEASON_WIDE_KINDS = {"paper", "season", "guidance"}
+"""The kinds of stream whose events can affect every unit of a season."""
 _MAX_NOTICES = 5
-"""The limit on conflict notices per command: recalling one document can affect every unit."""
+"""The limit on conflict notices per command: recalling one document can affect every unit.
+
+It is lifted if one of `_REPORT_ALL_CONFLICTS` concerns a unit.
+"""
 _REPORT_ALL_CONFLICTS = {AwardNominated, AwardProposed, AwardDecided, GradeDecided, EnteredInError}
 """Event types whose author is told of all the unit's open conflicts, not only the new ones."""
 _CLUSTER_CHANGES = {CriterionScored, CriterionAdjusted, ReprimandApplied, ReprimandReversed}
@@ -77,75 +88,116 @@ def notices_on(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     try:
         return _notices(ledger, events)
     except Damaged as damage:  # the act may be recorded already, so it must not seem refused
+        # "The effects of this could not be checked, because…"
         return [f"chưa xét được ảnh hưởng của việc này, vì {damage}"]
 
 
 def _notices(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
-    are_stored = not isinstance(ledger.journal, Judging)
-
     @cache
     def get_reckoning() -> Reckoning:
-        if are_stored:
-            return ledger.reckoning()
-        return ledger.reckoning(Cut(events[0].position - 1)).supposing(events)
+        """Return a view that includes `events`, built only if some check needs it."""
+        if _is_dry_run(ledger):
+            return ledger.reckoning(Cut(events[0].position - 1)).supposing(events)
+        return ledger.reckoning()
 
-    new_positions = {event.position for event in events}
-    relevant_events = [event for event in events if _may_conflict(event)]
-    notices = list[str]()
-    streams = {event.stream for event in relevant_events if not Scorecard.owns(event.stream)}
-    for history in get_reckoning().histories(sorted(streams)).values() if streams else ():
-        notices += _on_stream_conflicts(standing(history), events[0].position)
-    cards = {event.stream for event in events if type(event.facts) is EnteredInError} - streams
-    histories = get_reckoning().histories(sorted(cards)).values() if cards else ()
-    notices += (says for card in histories for says in _remainders(card, events[0].position))
-    notices += _against_council(get_reckoning, events)
-    for event in (event for event in events if event.dated):
-        notices += (
-            conflict.says
-            for conflict in _criteria_conflicts(get_reckoning, event)
-            if event.position in conflict.positions
-        )
-    notices += (says for event in events for says in _on_downgrade(get_reckoning, event))
-    fully_notified = {
+    notices = _history_notices(get_reckoning, events)
+    notices += _council_override_notices(get_reckoning, events)
+    for event in events:
+        if event.dated:  # its author chose its date
+            notices += (
+                conflict.says
+                for conflict in _criteria_conflicts(get_reckoning, event)
+                if event.position in conflict.positions
+            )
+    for event in events:
+        notices += _downgrade_notices(get_reckoning, event)
+    fully_reported_units = {
         unit
         for event in events
         if type(event.facts) in _REPORT_ALL_CONFLICTS
         for unit in units_of(event)
     }
+    notices += _eligibility_notices(ledger, get_reckoning, events, fully_reported_units)
+    notices = [*dict.fromkeys(notices)]
+    if not fully_reported_units:
+        notices = _limit_notices(notices)
+    for event in events:
+        if type(event.facts) is AwardDecided and event.facts.contradicts:
+            notices.append(_broken_rules_notice(get_reckoning(), event))
+    return [*notices, *assumed_value_notices(events), *_noted_paper_notices(events)]
+
+
+def _is_dry_run(ledger: Ledger) -> bool:
+    return isinstance(ledger.journal, ValidatingJournal)
+
+
+def _history_notices(
+    get_reckoning: Callable[[], Reckoning], events: Sequence[AnyRecorded]
+) -> list[str]:
+    """Return the notices from comparing `events` with the earlier events of their own streams."""
+    notices = list[str]()
+    streams_to_check = {event.stream for event in events if _may_conflict(event)}
+    if other_streams := {stream for stream in streams_to_check if not Scorecard.owns(stream)}:
+        for history in get_reckoning().histories(sorted(other_streams)).values():
+            notices += _stream_conflict_notices(standing(history), events[0].position)
+    # A scorecard's history is checked only for points that voiding an event leaves behind.
+    voided_streams = {event.stream for event in events if type(event.facts) is EnteredInError}
+    if card_streams := voided_streams - other_streams:
+        for history in get_reckoning().histories(sorted(card_streams)).values():
+            notices += _remainder_notices(history, events[0].position)
+    return notices
+
+
+def _eligibility_notices(
+    ledger: Ledger,
+    get_reckoning: Callable[[], Reckoning],
+    events: Sequence[AnyRecorded],
+    fully_reported_units: set[str],
+) -> list[str]:
+    """Return the conflicts in units' grounds that involve `events`; all of them for some units."""
+    notices = list[str]()
+    new_positions = {event.position for event in events}
+    relevant_events = [event for event in events if _may_conflict(event)]
     for season, units in _units_by_season(get_reckoning, relevant_events).items():
-        # Take what the read model already knows, and compute only the remaining units.
-        conflicts_by_unit = dict[str, tuple[GroundConflict, ...]]()
-        if are_stored:
-            with ledger.glancing() as connection:
-                now = known_now(connection, season, [*units])
-            conflicts_by_unit = {
-                unit: ground_conflicts(get_reckoning, season, unit, grounds)
-                for unit, grounds in now.known.items()
-            }
-        if unread := units - conflicts_by_unit.keys():
-            conflicts_by_unit |= conflicts_in(get_reckoning(), season, unread)
+        conflicts_by_unit = _conflicts_by_unit(ledger, get_reckoning, season, units)
         for unit, conflicts in sorted(conflicts_by_unit.items()):
             notices += (
                 conflict.says
                 for conflict in conflicts
-                if unit in fully_notified or new_positions & {*conflict.positions}
+                if unit in fully_reported_units or new_positions & {*conflict.positions}
             )
-    notices = [*dict.fromkeys(notices)]
-    if not fully_notified and (surplus := notices[_MAX_NOTICES:]):
-        notices[_MAX_NOTICES:] = [
-            both(
-                f"Còn {len(surplus)} điều tương tự; xem ở «Cần xem» sau khi ghi",
-                f"Further notices of this kind: {len(surplus)}.",
-            )
-        ]
-    grants = (
-        event for event in events if type(event.facts) is AwardDecided and event.facts.contradicts
+    return notices
+
+
+def _limit_notices(notices: list[str]) -> list[str]:
+    """Replace the notices beyond the limit with one that counts them."""
+    if not (surplus := notices[_MAX_NOTICES:]):
+        return notices
+    summary = both(
+        f"Còn {len(surplus)} điều tương tự; xem ở «Cần xem» sau khi ghi",
+        f"Further notices of this kind: {len(surplus)}.",
     )
-    notices += (_against_rules(get_reckoning(), grant) for grant in grants)
-    return [*notices, *on_assumed_values(events), *_on_noted_papers(events)]
+    return [*notices[:_MAX_NOTICES], summary]
 
 
-def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
+def _conflicts_by_unit(
+    ledger: Ledger, get_reckoning: Callable[[], Reckoning], season: str, units: set[str]
+) -> dict[str, tuple[GroundConflict, ...]]:
+    """Return the units' open conflicts: from the read model where possible, else computed."""
+    conflicts = dict[str, tuple[GroundConflict, ...]]()
+    if not _is_dry_run(ledger):  # a dry run's events are not in the read model
+        with ledger.glancing() as connection:
+            now = load_known_facts(connection, season, [*units])
+        conflicts = {
+            unit: ground_conflicts(get_reckoning, season, unit, grounds)
+            for unit, grounds in now.facts_by_unit.items()
+        }
+    if unread := units - conflicts.keys():
+        conflicts |= conflicts_in(get_reckoning(), season, unread)
+    return conflicts
+
+
+def _broken_rules_notice(reckoning: Reckoning, grant: AnyRecorded) -> str:
     """Return a notice that lists the rules that a granted award breaks.
 
     The event stores the verdict but not the reasons, so the unit's case is assessed again.
@@ -153,12 +205,13 @@ def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
     season, unit = (Award.part(grant.stream, part) for part in ("season", "unit"))
     level, verdict = grant.facts.level, grant.facts.verdict
     ratings = reckoning.streams(PartyRating.stream_prefix(season))
-    histories = reckoning.histories([*own_streams(season, unit), *ratings])
-    later = facts_after(histories, unit, grant.on) if grant.dated else []
-    case = case_without(histories, Award(stream=grant.stream), grant.on, later)
+    histories = reckoning.histories([*unit_eligibility_streams(season, unit), *ratings])
+    # Assess the unit as of the grant's date, without what happened after it.
+    later_events = facts_after(histories, unit, grant.on) if grant.dated else []
+    case = case_without(histories, Award(stream=grant.stream), grant.on, later_events)
     rules = reckoning.regulations.by_id(case.regulation)
     _, assessment = verdict_for(case, level, verdict.requested, rules)
-    vietnamese, english = [verdict.words(grant.facts.said)], []
+    vietnamese, english = [verdict.words(grant.facts.display_names)], []
     for finding in (finding for finding in assessment.findings if finding.effect in _EFFECTS):
         clause = rules.cite(finding.clause)
         vietnamese.append(finding.says + (f" ({clause})" if clause else ""))
@@ -168,39 +221,40 @@ def _against_rules(reckoning: Reckoning, grant: AnyRecorded) -> str:
         )
     most = f"at most {verdict.award}" if verdict.award else "no award"
     return both(
-        f"Việc tặng {grant.facts.said.award(level)} cho {unit} trái với kết quả xét theo quy định: "
-        + "; ".join(vietnamese),
+        f"Việc tặng {grant.facts.display_names.award(level)} cho {unit} "
+        f"trái với kết quả xét theo quy định: " + "; ".join(vietnamese),
         f"Granting {level} to {unit} breaks the rules, which allow {most}"
         + (f": {'; '.join(dict.fromkeys(english))}." if english else "."),
     )
 
 
-def _on_noted_papers(events: Sequence[AnyRecorded]) -> Iterator[str]:
+def _noted_paper_notices(events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield a notice for each document that a self-score's notes seem to cite for a deduction."""
     for event in events:
         if isinstance(facts := event.facts, SelfScoreSubmitted) and facts.noted_papers:
-            leaves, points = (
-                facts.summing().leaves,
-                {line.criterion: line.points for line in facts.lines},
-            )
+            leaves = facts.summing().leaves
+            points = {line.criterion: line.points for line in facts.lines}
+            # "From the note, the unit is taken to have deducted points itself for document no. …"
             yield from (
                 f"Theo ghi chú, sổ hiểu là {Scorecard.part(event.stream, 'unit')} đã tự trừ điểm ở "
                 f"tiêu chí {paper.criterion} theo văn bản số {paper.number}"
                 for paper in facts.noted_papers
-                if points[paper.criterion] < leaves[paper.criterion].full
+                if points[paper.criterion] < leaves[paper.criterion].full_points
             )
 
 
-def on_assumed_values(events: Sequence[AnyRecorded]) -> Iterator[str]:
+def assumed_value_notices(events: Sequence[AnyRecorded]) -> Iterator[str]:
     """Yield a notice that lists the details that a document omitted, and that were assumed.
 
     Corrections and season imports are skipped, because they report their own assumptions.
     """
     new_events = (
-        event for event in events if not event.corrects and "on" not in event.facts.stand_ins
+        event
+        for event in events
+        if not event.corrects and "on" not in event.facts.placeholder_fields  # "on" is the date
     )
     omitted_details = dict.fromkeys(
-        detail for event in new_events for detail in event.facts.unstated
+        detail for event in new_events for detail in event.facts.assumed_labels
     )
     if omitted_details:
         yield both(
@@ -209,31 +263,35 @@ def on_assumed_values(events: Sequence[AnyRecorded]) -> Iterator[str]:
         )
 
 
-def _on_downgrade(get_reckoning: Callable[[], Reckoning], event: AnyRecorded) -> Iterator[str]:
-    """Yield notices for a downgraded nominee: the award it drops to, and the one it drops from."""
+def _downgrade_notices(get_reckoning: Callable[[], Reckoning], event: AnyRecorded) -> Iterator[str]:
+    """Yield notices if a nomination is for a unit whose award the rules lower."""
     if type(facts := event.facts) is not AwardNominated or facts.verdict.headline != "DOWNGRADED":
         return
     season, unit = (Award.part(event.stream, part) for part in ("season", "unit"))
     rules = get_reckoning().regulations.by_id(event.regulation)
-    lower = facts.said.award(facts.level)
-    if facts.verdict.requested != facts.level:
+    nominated_award = facts.display_names.award(facts.level)
+    is_already_lowered = facts.verdict.requested != facts.level
+    if is_already_lowered:
         higher = rules.award_name(facts.verdict.requested)
-        yield f"{unit} bị hạ mức từ {higher}; {lower} là mức đã hạ, không hạ thêm"
+        # "The unit is lowered from …; this is the lowered award, and is not lowered again"
+        yield f"{unit} bị hạ mức từ {higher}; {nominated_award} là mức đã hạ, không hạ thêm"
         return
+    # The notice says which award the unit can still get with this nomination, or that none is left.
     outcome = (
         f"chỉ được xét {rules.award_name(level)}"
         if (level := facts.verdict.award)
         else "không còn mức nào"
     )
-    yield f"{unit} bị hạ mức: được suy tôn {lower} thì {outcome}"
-    if result := result_around(get_reckoning(), season, unit, rules):
-        first = result.open_placing.lowered.get(unit)
-        if first and rules.rank[first] < rules.rank[facts.level]:
-            higher = rules.award_name(first)
+    yield f"{unit} bị hạ mức: được suy tôn {nominated_award} thì {outcome}"
+    if result := result_of_units_cluster(get_reckoning(), season, unit, rules):
+        original_level = result.open_placing.lowered_from.get(unit)
+        if original_level and rules.rank[original_level] < rules.rank[facts.level]:
+            higher = rules.award_name(original_level)
+            # "If the cluster has already lowered it from …, record the nomination for that award"
             yield f"{unit} bị hạ mức. Nếu cụm, khối đã hạ từ {higher}, hãy ghi suy tôn {higher}"
 
 
-def _against_council(
+def _council_override_notices(
     get_reckoning: Callable[[], Reckoning], events: Sequence[AnyRecorded]
 ) -> Iterator[str]:
     """Yield a notice for each criterion that `events` change after the council set or upheld it."""
@@ -242,41 +300,56 @@ def _against_council(
         is_resent = type(event.facts) is SelfScoreSubmitted and event.facts.submission > 1
         if is_resent or type(event.facts) in _CLUSTER_CHANGES:
             changes[event.stream].append(event)
-    for stream, history in get_reckoning().histories([*changes]).items() if changes else ():
-        season, unit = Scorecard.part(stream, "season"), Scorecard.part(stream, "unit")
-        for event in changes[stream] if any(is_early(event.facts) for event in history) else ():
-            early = Scorecard.folded(
-                stream, [e for e in standing(history) if e.order < event.order]
-            ).early
-            for _, code, _, after, _ in lines_set(event.facts):
-                if early.get(code, after) != after:
-                    yield (
-                        both(
-                            f"Hội đồng đã quyết định tiêu chí {code} của đơn vị {unit} là "
-                            f"{viet(early[code])} điểm; sổ ghi lại mức "
-                            f"{viet(after)} điểm, nhưng vẫn "
-                            "tính theo điểm của Hội đồng",
-                            f"The council set {code} of {unit} to {early[code]}. The {after} "
-                            "points are recorded, but do not count.",
-                        )
-                    )
-        for dispute in keeping_decisions(get_reckoning(), season):
-            is_its = dispute.matter and dispute.matter.unit == unit
-            line = adjusted_after_keeping(get_reckoning(), dispute) if is_its else None
-            if line and any(event.position in line.positions for event in changes[stream]):
-                yield (
-                    both(
-                        f"Hội đồng đã giữ nguyên tiêu chí {line.criterion} của "
-                        f"đơn vị {unit} (ý kiến "
-                        f"{dispute.code(2)}); hãy ghi lại {viet(line.kept)} "
-                        "điểm, hoặc mở lại ý kiến",
-                        f"The council kept {line.criterion} of {unit} at {line.kept}. Restore "
-                        f"that, or reopen the disagreement {dispute.code(2)}.",
-                    )
-                )
+    if not changes:
+        return
+    for stream, history in get_reckoning().histories([*changes]).items():
+        if any(is_early_decision(event.facts) for event in history):
+            for event in changes[stream]:
+                yield from _early_decision_notices(event, history)
+        yield from _upheld_points_notices(get_reckoning(), stream, changes[stream])
 
 
-def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
+def _upheld_points_notices(
+    reckoning: Reckoning, card_stream: str, changes: Sequence[AnyRecorded]
+) -> Iterator[str]:
+    """Yield a notice if `changes` adjust disputed points that the council decided to keep."""
+    season = Scorecard.part(card_stream, "season")
+    unit = Scorecard.part(card_stream, "unit")
+    for dispute in decisions_without_points(reckoning, season):
+        if not dispute.matter or dispute.matter.unit != unit:
+            continue
+        line = adjusted_after_keeping(reckoning, dispute)
+        if line and any(event.position in line.positions for event in changes):
+            dispute_code = dispute.part(dispute.stream, "dispute")
+            yield both(
+                f"Hội đồng đã giữ nguyên tiêu chí {line.criterion} của đơn vị {unit} (ý kiến "
+                f"{dispute_code}); hãy ghi lại {viet(line.due_points)} điểm, hoặc mở lại ý kiến",
+                f"The council kept {line.criterion} of {unit} at {line.due_points}. "
+                f"Restore that, or reopen the disagreement {dispute_code}.",
+            )
+
+
+def _early_decision_notices(event: AnyRecorded, history: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield a notice for each criterion that `event` changes after the council decided it.
+
+    The council's decision is "early" if it came before the cluster had finished scoring.
+    """
+    unit = Scorecard.part(event.stream, "unit")
+    earlier = [other for other in standing(history) if other.order < event.order]
+    council_points = Scorecard.folded(event.stream, earlier).early
+    for movement in line_movements(event.facts):
+        code, after = movement.criterion, movement.after
+        if code in council_points and council_points[code] != after:
+            yield both(
+                f"Hội đồng đã quyết định tiêu chí {code} của đơn vị {unit} là "
+                f"{viet(council_points[code])} điểm; sổ ghi lại mức {viet(after)} điểm, nhưng vẫn "
+                "tính theo điểm của Hội đồng",
+                f"The council set {code} of {unit} to {council_points[code]}. The {after} "
+                "points are recorded, but do not count.",
+            )
+
+
+def _remainder_notices(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
     """Yield a notice for each new remainder: points that no valid event accounts for.
 
     Only remainders left by the scorecard's events from position `first` on are reported.
@@ -284,6 +357,8 @@ def _remainders(card: Sequence[AnyRecorded], first: int) -> Iterator[str]:
     earlier = _remainder_rows([event for event in card if event.position < first])
     current = _remainder_rows(card)
     for criterion, before, after in (row for row in current if row not in earlier):
+        # "The criterion is still up (or down) by … points that belong to no valid event, because
+        # another scoring kept the recorded points. If that is wrong, adjust the criterion"
         yield (
             f"Tiêu chí {criterion} của đơn vị {Scorecard.part(card[0].stream, 'unit')} vẫn "
             f"{'tăng' if after > before else 'giảm'} {viet(abs(after - before))} điểm không thuộc "
@@ -306,22 +381,22 @@ def _units_by_season(
     """Return, per season, the units whose award eligibility `events` may affect."""
     season_units = defaultdict[str, set[str]](set)
     for event in events:
-        kind, own_season, *codes = event.stream.split("/")
-        if kind in MARKING or kind in _OF_ANY_SEASON or type(event.facts) is SeasonOpened:
-            for season in (
-                get_reckoning().states(Season) if kind in _OF_ANY_SEASON else [own_season]
-            ):
-                season_units[season].update(units_of(event))
-                if PartyRating.owns(event.stream):
-                    season_units[season].update(
-                        get_reckoning().state(PartyRating, own_season, *codes).dropped
-                    )
-                if kind in {"paper", "season", "guidance"}:
-                    season_units[season].update(
-                        unit
-                        for roster in rosters(get_reckoning(), season).values()
-                        for unit, _ in roster
-                    )
+        kind, own_season, *other_codes = event.stream.split("/")
+        if kind in _CROSS_SEASON_KINDS:
+            seasons = [*get_reckoning().states(Season)]
+        elif kind in MARKING or type(event.facts) is SeasonOpened:  # `MARKING`: hold units' grounds
+            seasons = [own_season]
+        else:
+            continue
+        for season in seasons:
+            season_units[season].update(units_of(event))
+            if PartyRating.owns(event.stream):
+                # A certificate added these units to a rating, but the current rating omits them.
+                rating = get_reckoning().state(PartyRating, own_season, *other_codes)
+                season_units[season].update(rating.uncovered_certified_units)
+            if kind in _SEASON_WIDE_KINDS:
+                for roster in rosters(get_reckoning(), season).values():
+                    season_units[season].update(unit for unit, _ in roster)
     return season_units
 
 
@@ -330,24 +405,25 @@ def _criteria_conflicts(
 ) -> Iterator[GroundConflict]:
     """Yield conflicts over the criteria version that a self-score used, for a revised set."""
     if type(event.facts) is SelfScoreSubmitted and event.facts.criteria_version > 1:
-        yield from on_other_criteria(get_reckoning(), [event])
+        yield from criteria_version_conflicts(get_reckoning(), [event])
     elif type(event.facts) is CriteriaSetIssued and event.facts.version > 1:
         cards = get_reckoning().below(
             Scorecard.stream_prefix(CriteriaSet.part(event.stream, "season"))
         )
         for card in cards.values():
-            yield from on_other_criteria(get_reckoning(), standing(card))
+            yield from criteria_version_conflicts(get_reckoning(), standing(card))
 
 
 def _may_conflict(event: AnyRecorded) -> bool:
+    """Return whether an event is worth checking for conflicts with other events."""
     if type(event.facts) in {EnteredInError, SeasonOpened}:
         return True
     if Scorecard.owns(event.stream):
         return bool(event.facts.sets and (event.dated or event.source or documents_of(event.facts)))
-    return bool(event.facts.sets) or kind_of(event.stream) in {*MARKING, *_OF_ANY_SEASON}
+    return bool(event.facts.sets) or kind_of(event.stream) in {*MARKING, *_CROSS_SEASON_KINDS}
 
 
-def _on_stream_conflicts(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
+def _stream_conflict_notices(valid: Sequence[AnyRecorded], first: int) -> Iterator[str]:
     """Yield notices about one stream's new events, which are those from position `first` on.
 
     They report an event dated out of order, an event that replaces one with no stated date, and
@@ -356,45 +432,54 @@ def _on_stream_conflicts(valid: Sequence[AnyRecorded], first: int) -> Iterator[s
     stream_inversions = inversions(valid)
     for inversion in stream_inversions:
         if inversion.older.position >= first and not inversion.ended_by:
-            yield out_of_order(inversion).says
+            yield out_of_order_conflict(inversion).says
     earlier = [
         event for event in valid if event.position < first and event.facts.nature != "DERIVED"
     ]
-    last = {
-        thing: (event, value)
+    last_settings = {
+        setting: (event, value)
         for event in earlier
-        for thing, value in event.facts.settings().items()
+        for setting, value in event.facts.settings().items()
     }
-    restating = [inversion.ended_by for inversion in stream_inversions]
-    for new in (
-        event
-        for event in valid
-        if event.position >= first and not (event.corrects or event in restating)
-    ):
-        values = new.facts.settings()
-        paper = vars(new.facts).get("document")
-        for old in (last[t][0] for t, value in values.items() if t in last and last[t][1] != value):
-            if not days_of(old) and min(days_of(new), default=old.on) < old.on:
-                yield (
-                    both(
-                        f"Việc này thay cho {quote_with_position(old)}, được ghi ngày "
-                        f"{viet_day(old.on)} mà không "
-                        "nêu ngày làm. Hãy xem việc nào có sau",
-                        f"This replaces event {old.position}, which states no day. Check which "
-                        "is later.",
-                    )
-                )
-        for old in (
-            event
-            for event in earlier
-            if paper and event.topic == new.topic and event.facts.document
-        ):
-            if old.facts.settings() == values and same_numbered(
-                new.facts.document, old.facts.document
-            ):
-                yield both(
-                    "Văn bản này đã được ghi: "
-                    f"{quote_with_position(old)}. Hãy xem có ghi trùng không",
-                    f"This document is already recorded (event {old.position}). Check for a "
-                    "duplicate.",
-                )
+    # Corrections, and events that resolve an inversion, set a value again on purpose.
+    resolving_events = [inversion.ended_by for inversion in stream_inversions]
+    for new in valid:
+        if new.position >= first and not (new.corrects or new in resolving_events):
+            yield from _undated_replacement_notices(new, last_settings)
+            yield from _duplicate_notices(new, earlier)
+
+
+def _undated_replacement_notices(
+    new: AnyRecorded, last_settings: Mapping[SettingKey, tuple[AnyRecorded, object]]
+) -> Iterator[str]:
+    """Yield a notice for each undated event that `new` replaces, though it may be the later one.
+
+    `last_settings` maps each setting to the last event that set it, and to its value.
+    """
+    for setting, value in new.facts.settings().items():
+        if setting not in last_settings:
+            continue
+        old, old_value = last_settings[setting]
+        # `days_of` gives the dates that an author or a document stated.
+        replaces_undated_value = old_value != value and not days_of(old)
+        if replaces_undated_value and any(day < old.on for day in days_of(new)):
+            yield both(
+                f"Việc này thay cho {quote_with_position(old)}, được ghi ngày "
+                f"{viet_day(old.on)} mà không nêu ngày làm. Hãy xem việc nào có sau",
+                f"This replaces event {old.position}, which states no day. Check which is later.",
+            )
+
+
+def _duplicate_notices(new: AnyRecorded, earlier: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield a notice for each earlier event that has the same document and values as `new`."""
+    if not (paper := vars(new.facts).get("document")):
+        return
+    values = new.facts.settings()
+    for old in earlier:
+        if old.topic != new.topic or not old.facts.document:
+            continue
+        if old.facts.settings() == values and is_same_numbered_document(paper, old.facts.document):
+            yield both(
+                f"Văn bản này đã được ghi: {quote_with_position(old)}. Hãy xem có ghi trùng không",
+                f"This document is already recorded (event {old.position}). Check for a duplicate.",
+            )

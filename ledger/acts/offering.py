@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from ledger.aggregates.award import Award, Level
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import Scorecard
-from ledger.rulebook.eligibility import to_confirm
+from ledger.rulebook.eligibility import conditions_to_confirm
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import has_meeting
 
@@ -21,7 +21,7 @@ from ledger.rulebook.steps import has_meeting
 class OptionalStep(NamedTuple):
     """A stage that only some regulations have: a message for its absence, and a test for it."""
 
-    lacking: str
+    absence_message: str
     is_in: Callable[[Regulation], object]
 
 
@@ -30,7 +30,7 @@ HEADS = OptionalStep("không có cụm, khối trưởng và cụm, khối phó"
 AGREEING = OptionalStep("không có bước thống nhất điểm", lambda rules: rules.scoring.agreed)
 PREPARING = OptionalStep("không có họp trừ bị", lambda rules: has_meeting(rules, "PREPARATORY"))
 CONFERRING = OptionalStep("không có hội nghị tổng kết", lambda rules: has_meeting(rules, "YEAREND"))
-CONFIRMING = OptionalStep("không có điều kiện nào phải xác nhận", to_confirm)
+CONFIRMING = OptionalStep("không có điều kiện nào phải xác nhận", conditions_to_confirm)
 GRADING = OptionalStep("không có xếp loại", lambda rules: rules.grades)
 
 AT_PREPARATORY = frozenset({MeetingKind.PREPARATORY})
@@ -48,15 +48,15 @@ class Offering(NamedTuple):
 
     By default a meeting always does, and another matter until it has ended.
     """
-    when_under: Callable[[Any, Regulation], object] | None = None
+    when_with_rules: Callable[[Any, Regulation], object] | None = None
     """In place of `when`, if the answer depends on the regulation too."""
-    left_to: Callable[[Any, str, str, Regulation], object] | None = None
+    author_test: Callable[[Any, str, str, Regulation], object] | None = None
     """Tests an author, given the matter or award, organisation, role (or "") and regulation."""
     levels: Callable[[Award, Level], object] | None = None
     """Tests whether the command is possible for one award level of a unit."""
-    as_debtors: Collection[str] = ()
+    only_for_duty_of: Collection[str] = ()
     """The roles that are offered the command only through an outstanding duty of theirs."""
-    takes_back: bool = False
+    accepts_earlier_rules: bool = False
     """Whether the command also accepts an award that was recorded under an earlier regulation."""
     stages: Callable[[Regulation], Collection[str]] | None = None
     """The stages of a card in which it is possible, where they depend on the regulation."""
@@ -70,11 +70,11 @@ class Offering(NamedTuple):
     """Whether it is refused as soon as the cluster has a last day, even one that is to come."""
     needs: tuple[OptionalStep, ...] = ()
     """The optional stages that a regulation must have for the command to exist."""
-    asked: Callable[[Regulation], object] | None = None
+    called_for: Callable[[Regulation], object] | None = None
     """Tests whether an issued regulation calls for the command. If not, it is still accepted."""
-    usual: Callable[[Regulation], object] = lambda _: True
+    is_routine: Callable[[Regulation], object] = lambda _: True
     """Whether it is everyday work under a regulation, and so may stand in a role's menu."""
-    then_at: Collection[str] = ()
+    follow_up_stages: Collection[str] = ()
     """Follow-up commands are offered only if this one leaves a scorecard in one of these stages."""
     holds_meeting: bool = False
     """Whether the command records a new meeting, whose code is generated and never shown."""
@@ -88,9 +88,9 @@ class Offering(NamedTuple):
     """Whether colleagues fill in one form together."""
     creates: tuple[str, ...] = ()
     """The kinds of things or events that it creates; a form that needs one links to this form."""
-    numbered: str = ""
+    code_prefix: str = ""
     """The prefix of the code that the form proposes for `creates[0]`, such as TT for TT-01."""
-    outsiders: bool = False
+    names_outsiders: bool = False
     """Whether an act on a cluster names other units too: a new member, or guests."""
     latest_criteria: bool = False
     """Whether the form lists the latest criteria, rather than those already on the scorecard."""

@@ -17,7 +17,7 @@ from ledger.kernel.values import TEXT_LENGTH
 from ledger.ledger import Ledger
 
 
-def noting_rulings(actor: Actor, rulings: Sequence[str]) -> list[Act[Overrulings]]:
+def acts_recording_rulings(actor: Actor, rulings: Sequence[str]) -> list[Act[Overrulings]]:
     """Return the decision that records `rulings`, to append to a command's own; [] if none.
 
     The text is cleaned and wrapped, because it quotes arbitrary file and sheet names, which
@@ -31,7 +31,7 @@ def noting_rulings(actor: Actor, rulings: Sequence[str]) -> list[Act[Overrulings
     return [Act(Overrulings, Overrulings.stream_id(actor.body), lambda _: event, caused_by=0)]
 
 
-def overruled_with(ledger: Ledger, position: int) -> AnyRecorded | None:
+def rulings_recorded_with(ledger: Ledger, position: int) -> AnyRecorded | None:
     """Return the `ReadingOverruled` event recorded with the event at `position`, or None.
 
     For a copy made by a correction, the original command counts too: it cites the same file.
@@ -40,8 +40,9 @@ def overruled_with(ledger: Ledger, position: int) -> AnyRecorded | None:
     if not (streams := journal.streams(Overrulings.stream_prefix())):
         return None
     event = journal.at(position)
+    # `act` identifies one execution of a command; `act_from` is the original's first position.
     acts = {event.act, journal.at((event.corrects or event).act_from or position).act}
-    for recorded in reversed(journal.later(streams, 0, Cut(journal.head()[0]))):
+    for recorded in reversed(journal.events_after(streams, 0, Cut(journal.head()[0]))):
         if recorded.act in acts and isinstance(recorded.facts, ReadingOverruled):
             return journal.at(recorded.position)
     return None

@@ -6,19 +6,20 @@ the cluster; every other role is granted to the person by an event. `right_held`
 from given facts; `require` loads the facts and calls it.
 
 A "body" is an organisation. A council's "standing body" is its secretariat. A body that is
-attached to ("serves") certain councils acts only in their affairs.
+attached to ("serves") certain councils acts only in their affairs. A `Scope` is what a command
+is about: its season, council, cluster, unit or event. Messages are `both` Vietnamese and English.
 """
 
 from collections.abc import Collection, Mapping
 from datetime import date
 from typing import Literal, NamedTuple
 
-from ledger.acts.denials import giving_act, why_not
+from ledger.acts.denials import command_granting_role, explain_denial
 from ledger.acts.rights import ADMIN, LEADS, STANDING_BODY, Behalf, Right, granted_role
-from ledger.acts.scope import Scope, is_author, resolve, stands
+from ledger.acts.scope import Scope, has_valid_registration, is_author, resolve
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.council import Council
-from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.aggregates.role_binding import HeldRole, RoleBinding
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -41,19 +42,19 @@ __all__ = [
     "PolicyRow",
     "Right",
     "Scope",
-    "acts_as",
     "councils_served",
     "holds_role",
+    "holds_writing_role",
     "may_read",
     "require",
     "resolve",
     "right_held",
 ]
 
-NO_BODIES = frozenset({*LEADS, Role.MEMBER, Role.COUNCIL})
+UNIT_AND_COUNCIL_ROLES = frozenset({*LEADS, Role.MEMBER, Role.COUNCIL})
 """Roles of units and councils; all other roles are those of bodies."""
 
-Entering = Literal["PAPER", "FILE", "NEVER"]
+ProxyEntryRule = Literal["PAPER", "FILE", "NEVER"]
 """What the secretariat needs to enter a command for somebody else.
 
 PAPER: a citation of their document. FILE: its signed copy too. NEVER: it may not do so.
@@ -70,7 +71,7 @@ class PolicyRow(NamedTuple):
     may: tuple[Right, ...]
     who: str = ""
     """Who may submit the act, if this does not depend on roles."""
-    entering: Entering = "PAPER"
+    entering: ProxyEntryRule = "PAPER"
 
 
 SEASON_LOAD = PolicyRow(
@@ -130,15 +131,15 @@ def right_held(
 ) -> Right | None:
     """Return the right by which a person may submit an act; None if there is none.
 
-    `roles` are the person's roles, `standing` the standing bodies of the councils on that day, and
-    `serves` the councils that the body serves on that day, which may be none.
+    `roles` are the person's roles. `standing` maps each council to its standing body on that day.
+    `serves` has the councils that the actor's body serves; if none, it is not limited to any.
     """
     if not roles.holds(actor.body, granted_role(actor.role), on):
         return None
-    return fitting(may, actor, on, scope, standing, serves)
+    return matching_right(may, actor, on, scope, standing, serves)
 
 
-def fitting(
+def matching_right(
     may: tuple[Right, ...],
     actor: Actor,
     on: date,
@@ -154,7 +155,7 @@ def fitting(
         return None
     if _is_other_council(scope, serves) and not _is_council_event(scope):
         return None
-    return next((r for r in may if _fits(r, actor, on, scope, standing)), None)
+    return next((right for right in may if _fits(right, actor, on, scope, standing)), None)
 
 
 def _is_other_council(scope: Scope, serves: Collection[str]) -> bool:
@@ -177,14 +178,14 @@ def _leads_if_required(actor: Actor, on: date, scope: Scope) -> bool:
 
 def _fits(right: Right, actor: Actor, on: date, scope: Scope, standing: Mapping[str, str]) -> bool:
     """Return whether a right is for the author's role and covers what the act concerns."""
-    if right.of == "recorder":
-        recorded = scope.recorded
-        typist = recorded and (recorded.by.body, recorded.by.role)
-        return typist == (actor.body, actor.role) or is_author(actor.body, actor.role, scope.voided)
+    if right.scope == "recorder":
+        return _is_recorder(actor, scope)
     if right.role is not actor.role:
         return False
-    of_council = scope.council is not None and standing.get(scope.council) == actor.body
-    match right.of:
+    is_councils_secretariat = (
+        scope.council is not None and standing.get(scope.council) == actor.body
+    )
+    match right.scope:
         case "unit":
             fits = scope.unit == actor.body
         case "cluster":
@@ -192,16 +193,27 @@ def _fits(right: Right, actor: Actor, on: date, scope: Scope, standing: Mapping[
         case "council" if right.role is Role.COUNCIL:
             fits = scope.council == actor.body
         case "council":
-            fits = of_council
+            fits = is_councils_secretariat
+        # "registry" is for the registers of units, clusters and so on, but not that of roles.
         case "registry" if _is_role_event(scope):
             fits = False
         case "registry":
-            fits = of_council or (scope.council is None and actor.body in standing.values())
+            # If no council is concerned, any council's secretariat will do.
+            has_no_council = scope.council is None
+            fits = actor.body in standing.values() if has_no_council else is_councils_secretariat
         case "roles":
             fits = _is_role_event(scope)
-        case _:
+        case _:  # "ledger": the role alone is enough
             fits = True
     return fits
+
+
+def _is_recorder(actor: Actor, scope: Scope) -> bool:
+    """Return whether the actor's body and role entered the target event, or wrote what it voids."""
+    event = scope.recorded
+    if event and (event.by.body, event.by.role) == (actor.body, actor.role):
+        return True
+    return is_author(actor.body, actor.role, scope.voided)
 
 
 def _is_role_event(scope: Scope) -> bool:
@@ -219,7 +231,7 @@ def _in_cluster(right: Right, actor: Actor, on: date, scope: Scope) -> bool:
         return False
     if right.role is Role.MEMBER:
         return actor.body in cluster.roster(scope.day(on))
-    return not right.delegated or any(
+    return not right.needs_delegation or any(
         delegation.deputy == actor.body
         for delegation in cluster.delegations_in_force(on, scope.season, scope.act)
     )
@@ -228,22 +240,25 @@ def _in_cluster(right: Right, actor: Actor, on: date, scope: Scope) -> bool:
 class Credentials(NamedTuple):
     """The facts needed to check one actor's rights on one date; see `right_held`."""
 
-    by: Actor
+    actor: Actor
     on: date
     roles: RoleBinding
-    standing: Mapping[str, str]
-    serves: tuple[str, ...]
+    standing_bodies: Mapping[str, str]
+    served_councils: tuple[str, ...]
     is_void: bool
     """Whether their body was only registered in error."""
 
     @classmethod
     def of(cls, ledger: Ledger, actor: Actor, on: date) -> Credentials:
         """Load an actor's credentials as of the date `on`."""
-        standing = {} if actor.role in NO_BODIES else standing_bodies(ledger, on)
-        serves = (
-            () if actor.role in NO_BODIES else councils_served(ledger, actor.body, on, standing)
+        standing: Mapping[str, str] = {}
+        serves: tuple[str, ...] = ()
+        if actor.role not in UNIT_AND_COUNCIL_ROLES:  # only other bodies serve councils
+            standing = standing_bodies(ledger, on)
+            serves = councils_served(ledger, actor.body, on, standing)
+        is_void = actor.body not in standing.values() and _was_registered_in_error(
+            ledger, actor.body
         )
-        is_void = actor.body not in standing.values() and _was_an_error(ledger, actor.body)
         return cls(actor, on, ledger.state(RoleBinding, actor.person), standing, serves, is_void)
 
     def right(self, may: tuple[Right, ...], scope: Scope) -> Right | None:
@@ -261,11 +276,14 @@ def require(
     on: date,
     scope: Scope,
 ) -> Right:
-    """Return the right that permits the command, or raise `NotAllowed` saying who may submit it."""
-    _, _, roles, standing, serves, is_void = credentials = Credentials.of(ledger, actor, on)
+    """Return the right that permits the command, or raise `NotAllowed` saying who may submit it.
+
+    `says` is the command's title, and `clause` the clause of the regulation that errors cite.
+    """
+    credentials = Credentials.of(ledger, actor, on)
     if right := credentials.right(may, scope):
         return right
-    if is_void:
+    if credentials.is_void:
         raise NotAllowed(
             both(
                 f"không có cơ quan {actor.body}: việc đăng ký mã này đã được tuyên bố ghi nhầm và "
@@ -274,13 +292,30 @@ def require(
             ),
             under=clause,
         )
-    rights = [r for r in may if r.of != "roles" or _is_role_event(scope)]
+    raise _denial(ledger, says, clause, may, credentials, scope)
+
+
+def _denial(
+    ledger: Ledger,
+    says: str,
+    clause: str | None,
+    may: tuple[Right, ...],
+    credentials: Credentials,
+    scope: Scope,
+) -> NotAllowed:
+    """Return the error that says who may submit a command, and why this actor may not."""
+    actor, on, roles, standing, serves, _ = credentials
+    # A right over roles is worth naming only if the command is about an event on roles.
+    rights = [right for right in may if right.scope != "roles" or _is_role_event(scope)]
     holder_names = (
-        ", ".join(dict.fromkeys(r.describe(scope.rules.names) for r in rights))
-        or "không ai qua giao diện này"
+        ", ".join(dict.fromkeys(right.describe(scope.rules.names) for right in rights))
+        or "không ai qua giao diện này"  # "nobody, through this interface"
     )
-    if _is_other_council(scope, serves) and right_held(may, actor, on, scope, roles, standing):
-        raise NotAllowed(
+    only_council_is_wrong = _is_other_council(scope, serves) and right_held(
+        may, actor, on, scope, roles, standing, serves=()
+    )
+    if only_council_is_wrong:
+        return NotAllowed(
             both(
                 f"ngày {viet_day(on)} {actor.body} phục vụ Hội đồng "
                 f"{', '.join(serves)}, không phải Hội "
@@ -291,25 +326,28 @@ def require(
             ),
             under=clause,
         )
-    expected = tuple(dict.fromkeys(right.role.value for right in rights if right.role))
-    reason = why_not(ledger, may, actor, on, scope, roles, standing)
+    accepted_roles = tuple(dict.fromkeys(right.role.value for right in rights if right.role))
+    reason = explain_denial(ledger, may, actor, on, scope, roles, standing)
     denial = both(
         f"«{says}» là việc của {holder_names}; "
         f"ngày {viet_day(on)} người này không có quyền đó với tư cách "
         f"{actor.role.called(scope.rules.names)} của {actor.body}: ",
         f"{actor.body}:{actor.role.value} may not do this on {on}.",
     )
-    raise NotAllowed(
-        extend_message(
-            denial, after=extend_message(reason, after=_own_delegations(may, actor, scope))
-        ),
+    reason = extend_message(reason, after=_delegations_hint(may, actor, scope))
+    # If the role itself would do, point to the command that would give it to this person.
+    granting_command = (
+        command_granting_role(actor, on, scope, roles) if actor.role in accepted_roles else None
+    )
+    return NotAllowed(
+        extend_message(denial, after=reason),
         under=clause,
-        expected=expected,
-        first_act=giving_act(actor, on, scope, roles) if actor.role in expected else None,
+        expected=accepted_roles,
+        first_act=granting_command,
     )
 
 
-def _was_an_error(ledger: Ledger, body: str) -> bool:
+def _was_registered_in_error(ledger: Ledger, body: str) -> bool:
     """Return whether a code was only registered in error.
 
     This is not checked for standing bodies, because only they can register themselves again.
@@ -317,18 +355,21 @@ def _was_an_error(ledger: Ledger, body: str) -> bool:
     histories = ledger.journal.histories([f"{kind}/{body}" for kind in ("unit", "body", "council")])
     used_streams = {stream: history for stream, history in histories.items() if history}
     return bool(used_streams) and not any(
-        stands(stream, history) for stream, history in used_streams.items()
+        has_valid_registration(stream, history) for stream, history in used_streams.items()
     )
 
 
-def _own_delegations(may: tuple[Right, ...], actor: Actor, scope: Scope) -> str:
+def _delegations_hint(may: tuple[Right, ...], actor: Actor, scope: Scope) -> str:
     """Return in Vietnamese which delegations a Deputy has, if the act requires another one."""
     cluster = scope.cluster_state
-    if actor.role is not Role.DEPUTY or cluster is None or not any(r.delegated for r in may):
+    if actor.role is not Role.DEPUTY or cluster is None:
+        return ""
+    if not any(right.needs_delegation for right in may):
         return ""
     delegations = [row for row in cluster.delegations.rows if row.what.deputy == actor.body]
     if not delegations:
-        return "; đơn vị này chưa được ủy quyền việc nào"
+        return "; đơn vị này chưa được ủy quyền việc nào"  # "nothing was delegated to this unit"
+    # List each delegation's subject and period, and its commands if it is limited to some.
     descriptions = "; ".join(
         f"{row.what.scope}, {row.days()}"
         + (f", chỉ các việc {', '.join(map(_act_title, row.what.acts))}" if row.what.acts else "")
@@ -341,7 +382,7 @@ def _act_title(act: str) -> str:
     return f"«{TABLE[act].says}»" if act in TABLE else act
 
 
-def in_whose_stead(
+def represented_body(
     ledger: Ledger, right: Right, actor: Actor, on: date, scope: Scope, named_body: str | None
 ) -> str | None:
     """Return the code of the body on whose behalf a command is submitted, or None.
@@ -350,7 +391,7 @@ def in_whose_stead(
     but the right does not allow acting for others, is required but missing, or is unknown, of
     the wrong kind or of another council.
     """
-    if right.delegated and scope.cluster_state is not None:
+    if right.needs_delegation and scope.cluster_state is not None:
         return next(
             delegation.head
             for delegation in scope.cluster_state.delegations_in_force(on, scope.season, scope.act)
@@ -367,7 +408,7 @@ def in_whose_stead(
                 code="not-taken",
             )
         return None
-    whom = right.behalf.describe(scope.rules.names)
+    whom = right.behalf.describe(scope.rules.names)  # "on behalf of <kinds of body>"
     if named_body is None:
         if right.behalf.required:
             raise Refused(
@@ -380,7 +421,7 @@ def in_whose_stead(
                 code="required-here",
             )
         return None
-    if right.behalf.council and named_body == scope.council:
+    if right.behalf.allows_council and named_body == scope.council:
         return named_body
     _require_body_kind(ledger, named_body, right.behalf, whom)
     serves = councils_served(ledger, named_body, on, standing_bodies(ledger, on))
@@ -398,9 +439,14 @@ def in_whose_stead(
 
 
 def _require_body_kind(ledger: Ledger, code: str, behalf: Behalf, whom: str) -> None:
-    """Raise `Refused` unless `code` is a body of an allowed kind, or a unit that acts as one."""
-    body, council = ledger.state(Body, code), ledger.state(Council, code)
-    if body.kind is None and not council.name:
+    """Raise `Refused` unless `code` is a body of an allowed kind, or a unit that acts as one.
+
+    If `behalf` lists no kinds, any body or council passes.
+    """
+    body = ledger.state(Body, code)
+    council = ledger.state(Council, code)
+    is_body_or_council = body.kind is not None or bool(council.name)
+    if not is_body_or_council:
         if code in units_as_offices(ledger, behalf.kinds or tuple(BodyKind)):
             return
         raise Refused(
@@ -429,15 +475,15 @@ def _body_choices_hint(ledger: Ledger, behalf: Behalf) -> str:
     return "; sổ chưa có cơ quan nào như vậy, hãy làm việc «Đăng ký cơ quan» trước"
 
 
-def must_work_there(ledger: Ledger, actor: Actor) -> None:
+def require_current_role(ledger: Ledger, actor: Actor) -> None:
     """Raise `NotAllowed` unless the author still holds some role in their body today.
 
     Otherwise a former official could backdate commands to when they had a role. A role that was
     ended with immediate effect is lost for all dates, even if its holder keeps another there.
     """
     roles = ledger.state(RoleBinding, actor.person)
-    role = Held(actor.body, granted_role(actor.role))
-    if role in roles.ended_at_once and role not in roles.held(ledger.today()):
+    role = HeldRole(actor.body, granted_role(actor.role))
+    if role in roles.ended_at_once and role not in roles.roles_on(ledger.today()):
         raise NotAllowed(
             both(
                 f"vai trò {role.role.viet} của {actor.body} đã kết thúc, nên không ghi thêm được",
@@ -445,7 +491,7 @@ def must_work_there(ledger: Ledger, actor: Actor) -> None:
                 "days.",
             )
         )
-    if not any(held_role.body == actor.body for held_role in roles.held(ledger.today())):
+    if not any(held_role.body == actor.body for held_role in roles.roles_on(ledger.today())):
         raise NotAllowed(
             both(
                 f"hôm nay người này không giữ vai trò nào của {actor.body}, nên "
@@ -459,10 +505,10 @@ def must_work_there(ledger: Ledger, actor: Actor) -> None:
 
 def may_read(ledger: Ledger, person: str, on: date) -> bool:
     """Return whether a person may read: anyone who has any role on that day may."""
-    return bool(roles_of(ledger, person).held(on))
+    return bool(roles_of(ledger, person).roles_on(on))
 
 
-def acts_as(ledger: Ledger, actor: Actor, on: date) -> bool:
+def holds_writing_role(ledger: Ledger, actor: Actor, on: date) -> bool:
     """Return whether the actor holds their role on that date, and it is not a reader's role.
 
     This is for actions outside any season or cluster, such as storing a document. A HEAD or

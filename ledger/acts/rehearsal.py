@@ -5,7 +5,8 @@
 
 A "rehearsal" is the dry run, and a "mark" is the hash of one decision's events. If somebody
 records something in between that changes those events, the command raises `Conflict`, so
-that its author looks again.
+that its author looks again. An `Act` is one decision: a function from a stream's state to new
+events. `put` runs a command; here it runs on a ledger whose journal is wrapped (`ledger.over`).
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -14,7 +15,7 @@ from typing import Any, NamedTuple
 
 from pydantic import BaseModel
 
-from ledger.acts.judging import NotRehearsed, Rehearsing, mark
+from ledger.acts.dry_runs import NoPreview, PreviewJournal, decision_fingerprint
 from ledger.acts.submitting import put
 from ledger.journal.journal import Act, Cut, Decided, Journal, Mandate, Receipt
 from ledger.journal.overlay import Overlay
@@ -25,7 +26,7 @@ from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Conflict
 from ledger.ledger import Ledger
 
-__all__ = ["NotRehearsed", "PlanBasis", "Rehearsal", "record_as_seen", "rehearse"]
+__all__ = ["NoPreview", "PlanBasis", "Rehearsal", "record_as_seen", "rehearse"]
 
 
 class Rehearsal(NamedTuple):
@@ -38,14 +39,14 @@ class Rehearsal(NamedTuple):
 
 
 class PlanBasis(NamedTuple):
-    """The position at which an act was planned, and prefixes of the streams that the plan read."""
+    """The position at which a command was planned, and prefixes of the streams the plan read."""
 
     position: int
     streams: Sequence[str]
 
 
-class RecordingAsSeen(Overlay):
-    """A journal that records an act only if its events are those that its author saw."""
+class PreviewCheckedJournal(Overlay):
+    """A journal that records a command only if its events are those that its author saw."""
 
     def __init__(
         self,
@@ -57,12 +58,10 @@ class RecordingAsSeen(Overlay):
     ) -> None:
         """Take the journal, and the rows and further decisions for the same transaction."""
         super().__init__(journal)
-        self._marks, self._beside, self._along, self._planned = (
-            marks,
-            extra_writes,
-            along,
-            plan_basis,
-        )
+        self._marks = marks
+        self._extra_writes = extra_writes
+        self._extra_acts = along
+        self._plan_basis = plan_basis
 
     def record(  # type: ignore[override] # the guard is its own
         self,
@@ -81,17 +80,17 @@ class RecordingAsSeen(Overlay):
             for act, expected_mark in zip(acts, self._marks, strict=True)
         ]
         return self.base.record(
-            [*as_seen, *self._along],
+            [*as_seen, *self._extra_acts],
             under=under,
             content=content,
             relies_on=relies_on,
-            writes=(*writes, *self._beside),
+            writes=(*writes, *self._extra_writes),
             guard=self._require_current_plan,
         )
 
     def _require_current_plan(self, transaction: AppendTransaction) -> None:
         """Raise Conflict if a stream that the plan read has grown, or a new one has begun."""
-        if self._planned and transaction.follows_events_in(*self._planned):
+        if self._plan_basis and transaction.follows_events_in(*self._plan_basis):
             raise _changed_error()
 
 
@@ -107,11 +106,11 @@ def rehearse(
     """Return what a command would record now, raising the same errors as `put`.
 
     With `until`, the command runs on the ledger as of that earlier position. Raises
-    `NotRehearsed` if the command has no dry run.
+    `NoPreview` if the command has no dry run.
     """
-    journal = Rehearsing(ledger.journal, None if until is None else Cut(until))
+    journal = PreviewJournal(ledger.journal, None if until is None else Cut(until))
     receipt = put(ledger.over(journal), name, path, body, by=by)
-    return Rehearsal(receipt.events, receipt.notices, journal.marks)
+    return Rehearsal(receipt.events, receipt.notices, journal.fingerprints)
 
 
 def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded with the act
@@ -132,7 +131,7 @@ def record_as_seen(  # noqa: PLR0913 — those of `put`, and what is recorded wi
     `along` holds decisions on other streams, whose events follow the command's. Raises
     `Conflict`, recording nothing, if the events differ or `plan_basis` is outdated.
     """
-    journal = RecordingAsSeen(ledger.journal, marks, extra_writes, along, plan_basis)
+    journal = PreviewCheckedJournal(ledger.journal, marks, extra_writes, along, plan_basis)
     return put(ledger.over(journal), name, path, body, by=by, command=command)
 
 
@@ -143,7 +142,7 @@ def _require_same_events(
 
     def decision(state: State) -> Decided | Sequence[Decided]:
         events = act.decision(state)
-        if mark(act, mandate, events) != expected_mark:
+        if decision_fingerprint(act, mandate, events) != expected_mark:
             raise _changed_error()
         return events
 
@@ -154,11 +153,11 @@ def _changed_error() -> Conflict:
     return Conflict("dữ liệu vừa thay đổi, nên điều sẽ ghi không còn như anh/chị đã xem")
 
 
-def marks_rehearsed(twin: Ledger) -> Sequence[str]:
-    """Return the marks of what a rehearsing ledger would have recorded."""
-    return twin.journal.marks if isinstance(twin.journal, Rehearsing) else ()
+def rehearsed_marks(twin: Ledger) -> Sequence[str]:
+    """Return the marks of the last command run on `twin`; empty unless it is a preview ledger."""
+    return twin.journal.fingerprints if isinstance(twin.journal, PreviewJournal) else ()
 
 
-def recording_as_seen(ledger: Ledger, marks: Sequence[str]) -> Ledger:
+def with_preview_check(ledger: Ledger, marks: Sequence[str]) -> Ledger:
     """Return the ledger with a journal that records only the events of these marks."""
-    return ledger.over(RecordingAsSeen(ledger.journal, marks, ()))
+    return ledger.over(PreviewCheckedJournal(ledger.journal, marks, ()))

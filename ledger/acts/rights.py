@@ -2,7 +2,8 @@
 
 For example, `HEAD` is the head of the command's own cluster, and `FOR_CITY` is the council's
 secretariat ("standing body") recording a decision of the City. A "body" is an organisation,
-and an "act" a command. `policy.py` checks these rights.
+and an "act" a command. `DISTRICT` is whichever authority organises the emulation, and `CITY` the
+one above it. Codes like A.II.2.2 cite the official guidance. `policy.py` checks these rights.
 """
 
 from collections.abc import Mapping
@@ -12,7 +13,7 @@ from ledger.aggregates.body import BodyKind
 from ledger.kernel.actors import Role
 from ledger.rulebook.leadership import Leads
 
-Of = Literal["council", "cluster", "unit", "ledger", "registry", "recorder", "roles"]
+RightScope = Literal["council", "cluster", "unit", "ledger", "registry", "recorder", "roles"]
 """The scope of a right: what the author's role must belong to.
 
 - council, cluster, unit: the one that the command targets.
@@ -28,7 +29,7 @@ class Behalf(NamedTuple):
 
     kinds: tuple[BodyKind, ...] = ()
     required: bool = True
-    council: bool = False
+    allows_council: bool = False
     """Whether the act's own council is allowed too."""
 
     @property
@@ -38,7 +39,7 @@ class Behalf(NamedTuple):
 
     def describe(self, names: Mapping[Any, str]) -> str:
         """Describe in Vietnamese for whom one may act, using a regulation's `names` for bodies."""
-        body_names = [names.get("COUNCIL", "Hội đồng TĐKT")] if self.council else []
+        body_names = [names.get("COUNCIL", "Hội đồng TĐKT")] if self.allows_council else []
         body_names += [names.get(kind.value, kind.viet) for kind in self.kinds]
         whom = " hoặc ".join(body_names) or "cơ quan khác"
         return f"ghi thay {whom}" if self.required else f"có thể ghi thay {whom}"
@@ -57,9 +58,9 @@ class Right(NamedTuple):
     """A role and its scope. The role is None for the right of whoever recorded the event."""
 
     role: Role | None
-    of: Of
+    scope: RightScope
     behalf: Behalf | None = None
-    delegated: bool = False
+    needs_delegation: bool = False
     """Whether it needs a delegation (ủy quyền) from the Head that is valid that day (A.II.2.2)."""
 
     @property
@@ -72,19 +73,19 @@ class Right(NamedTuple):
         if self.role is None:
             return "chính cơ quan, đơn vị đã ghi, với cùng vai trò"
         if self.role is Role.MEMBER:
-            return "chính đơn vị" if self.of == "unit" else "đơn vị thành viên của cụm, khối"
-        if self.delegated:
+            return "chính đơn vị" if self.scope == "unit" else "đơn vị thành viên của cụm, khối"
+        if self.needs_delegation:
             return f"{self.role.viet} khi được ủy quyền"
         role_name = names.get(self.role.value, self.role.viet)
         return f"{role_name} ({self.behalf.describe(names)})" if self.behalf else role_name
 
     @property
-    def whose(self) -> str:
+    def scope_text(self) -> str:
         """Return what the role must belong to, as text for the policy matrix."""
-        return _WHOSE[self.of]
+        return _SCOPE_TEXTS[self.scope]
 
 
-_WHOSE: dict[Of, str] = {
+_SCOPE_TEXTS: dict[RightScope, str] = {
     "council": "của Hội đồng phụ trách",
     "cluster": "của chính cụm, khối",
     "unit": "của chính đơn vị",
@@ -122,7 +123,7 @@ SCORER = Right(Role.SCORER, "ledger")
 HEAD = Right(Role.HEAD, "cluster")
 DEPUTY = Right(Role.DEPUTY, "cluster")
 """The Deputy in the review, which needs no delegation (B.II.2, R-03)."""
-DELEGATED = Right(Role.DEPUTY, "cluster", delegated=True)
+DELEGATED = Right(Role.DEPUTY, "cluster", needs_delegation=True)
 """The Deputy elsewhere, who needs a written delegation for a limited time (A.II.2.2)."""
 UNIT = Right(Role.MEMBER, "unit")
 MEMBER = Right(Role.MEMBER, "cluster")

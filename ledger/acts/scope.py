@@ -30,7 +30,7 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.projections.directory import Membership, belongs_to
+from ledger.projections.directory import Membership, cluster_on_day
 from ledger.questions.answer import no_season
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.regulation import regulation as shipped
@@ -53,7 +53,7 @@ class Scope:
     """The name of the act, if one is being submitted."""
     rules: Regulation = field(default_factory=shipped, compare=False, repr=False)
     """The regulation that `regulation` names, or else the default one."""
-    of_commune: bool = False
+    is_commune_council: bool = False
     """Whether the council is a ward's or a commune's; known only outside seasons."""
     voided: AnyRecorded | None = None
     """If `recorded` is an error declaration, the event that voiding it would restore."""
@@ -61,7 +61,7 @@ class Scope:
     @property
     def founds_clusters(self) -> bool:
         """Return whether the office founds its clusters itself; otherwise the City does."""
-        return self.of_commune or not self.rules.is_shipped
+        return self.is_commune_council or not self.rules.is_shipped
 
     @property
     def roster(self) -> tuple[str, ...]:
@@ -75,7 +75,7 @@ class Scope:
     def day(self, on: date) -> date:
         """Return `on` clamped to the season's dates; unchanged if there is no season."""
         season = self.season_state
-        return on if season is None else season.within(on)
+        return on if season is None else season.clamp_date(on)
 
 
 def resolve(ledger: Ledger, codes: Mapping[str, str], on: date, *, strict: bool = True) -> Scope:
@@ -89,9 +89,9 @@ def resolve(ledger: Ledger, codes: Mapping[str, str], on: date, *, strict: bool 
     season = loader.season()
     unit = loader.unit()
     cluster_code = codes.get("cluster")
-    loader.registers()
+    loader.check_registrations()
     if cluster_code is None and unit is None:
-        unit, cluster_code = loader.of_stream()
+        unit, cluster_code = loader.unit_and_cluster_of_case()
     if unit is not None and cluster_code is None:
         cluster_code = cluster_of(ledger, unit, on, season)
     cluster = loader.cluster(cluster_code)
@@ -115,9 +115,12 @@ def resolve(ledger: Ledger, codes: Mapping[str, str], on: date, *, strict: bool 
         adoption = season.regulation(on)
         in_force = adoption.regulation if adoption else None
     return Scope(
-        codes.get("season"), council, cluster_code, unit, in_force, season, cluster,
+        season=codes.get("season"), council=council, cluster=cluster_code, unit=unit,
+        regulation=in_force, season_state=season, cluster_state=cluster,
         rules=ledger.regulations.by_id(in_force),
-        of_commune=season is None and council is not None and _is_of_commune(ledger, council),
+        is_commune_council=(
+            season is None and council is not None and _is_of_commune(ledger, council)
+        ),
     )  # fmt: skip
 
 
@@ -128,27 +131,28 @@ def _is_of_commune(ledger: Ledger, council: str) -> bool:
 def scope_of(ledger: Ledger, recorded: AnyRecorded, on: date) -> Scope:
     """Return the scope of a command that targets an event: the scope of the event's stream.
 
-    This works for voided registrations too. An event of `Overrulings` has the scope of the
-    command that it was recorded with.
+    This works for voided registrations too. An event of `Overrulings` (a manual change to how a
+    file was read) has the scope of the command that it was recorded with.
     """
     if Overrulings.owns(recorded.stream) and (
         earlier := getattr(recorded.facts, "position", recorded.causation)
     ):
         return replace(scope_of(ledger, ledger.journal.at(earlier), on), recorded=recorded)
-    names = named_by_stream(recorded.stream)
+    names = scope_codes_of_stream(recorded.stream)
     of_council = recorded.stream.startswith(
         (Body.stream_prefix(), IssuedRegulation.stream_prefix())
     )
-    if of_council and (council := _council_meant(ledger, recorded)):
+    if of_council and (council := _council_named_in(ledger, recorded)):
         names["council"] = council
     scope = resolve(ledger, names, on, strict=False)
-    return replace(scope, recorded=recorded, voided=taken_away(ledger, recorded))
+    return replace(scope, recorded=recorded, voided=event_voided_by(ledger, recorded))
 
 
-def taken_away(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
+def event_voided_by(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
     """Return the event that an error declaration voids.
 
-    Return None if `declaration` is not one, or the event is derived or was replaced.
+    Return None if `declaration` is not one, is part of a correction or undoes one, or if the
+    voided event is derived.
     """
     if not isinstance(declaration.facts, EnteredInError) or declaration.corrects:
         return None
@@ -156,7 +160,7 @@ def taken_away(ledger: Ledger, declaration: AnyRecorded) -> AnyRecorded | None:
     voided_event = journal.at(declaration.facts.position)
     if voided_event.corrects:  # undoing a correction brings back what that replaced
         act = (r for r in journal.with_its_act(declaration) if type(r.facts) is EnteredInError)
-        undone = journal.chosen([r.facts.position for r in act])
+        undone = journal.events_at([r.facts.position for r in act])
         if any(r.corrects and type(r.facts) is EnteredInError for r in undone):
             return None
     return None if voided_event.facts.nature == "DERIVED" else voided_event
@@ -173,21 +177,21 @@ def is_author(body: str, role: Role, event: AnyRecorded | None) -> bool:
     return event is not None and (event.author.body, event.author.role) == (body, role)
 
 
-def named_by_stream(stream: str) -> dict[str, str]:
+def scope_codes_of_stream(stream: str) -> dict[str, str]:
     """Return what the parts of a stream's id name, such as its season and its unit."""
     kind, *codes = stream.split("/")
     parts = zip(STREAMS[kind].stream_key, codes, strict=False)
-    return {name: code for name, code in parts if name in IN_SCOPE}
+    return {name: code for name, code in parts if name in SCOPE_KEYS}
 
 
-def _council_meant(ledger: Ledger, recorded: AnyRecorded) -> str | None:
+def _council_named_in(ledger: Ledger, recorded: AnyRecorded) -> str | None:
     """Return the council that an event names, also for declarations of error on that event."""
     while isinstance(recorded.facts, EnteredInError):
         recorded = ledger.journal.at(recorded.facts.position)
     return getattr(recorded.facts, "council", None)
 
 
-IN_SCOPE = frozenset({"season", "council", "cluster", "unit", "dispute", "complaint", "meeting"})
+SCOPE_KEYS = frozenset({"season", "council", "cluster", "unit", "dispute", "complaint", "meeting"})
 
 
 class _ScopeLoader:
@@ -195,7 +199,7 @@ class _ScopeLoader:
 
     def __init__(self, ledger: Ledger, codes: Mapping[str, str], *, strict: bool) -> None:
         self._ledger = ledger
-        self._named = codes
+        self._codes = codes
         self._strict = strict
         self._streams = {
             name: f"{kind}/{codes[name]}"
@@ -210,52 +214,55 @@ class _ScopeLoader:
             return None
         season = Season.folded(stream, self._histories[stream])
         if season.starts_on is None:
-            self._missing("season")
+            self._raise_if_strict("season")
             return None
         return season
 
     def unit(self) -> str | None:
         """Return the code of the unit named."""
-        return self._named.get("unit")
+        return self._codes.get("unit")
 
-    def registers(self) -> None:
+    def check_registrations(self) -> None:
         """Check that everything named in the registers exists."""
         for name, stream in self._streams.items():
-            if not _REGISTERED[name][1](stream, self._histories[stream]):
-                self._missing(name)
+            _, is_registered = _REGISTERED[name]
+            if not is_registered(stream, self._histories[stream]):
+                self._raise_if_strict(name)
 
     def cluster(self, code: str | None) -> Cluster | None:
-        """Return a cluster."""
+        """Load a cluster; None without a code, or if it does not exist and this is not strict."""
         if code is None:
             return None
         cluster = self._ledger.state(Cluster, code)
         if cluster.from_day is None:
-            self._missing("cluster", code)
+            self._raise_if_strict("cluster", code)
             return None
         return cluster
 
-    def of_stream(self) -> tuple[str | None, str | None]:
-        """Return the unit and the cluster that a disagreement, complaint or meeting is about.
+    def unit_and_cluster_of_case(self) -> tuple[str | None, str | None]:
+        """Return the unit and the cluster of the named dispute, complaint or meeting.
 
-        A disagreement stays with the cluster in which it was raised, even if its unit moves to
-        another.
+        A complaint's unit is the complaining one, and a meeting has none. A dispute stays with the
+        cluster in which it was raised, even if its unit moves to another.
         """
-        season = self._named.get("season")
-        if "dispute" in self._named:
-            stream = Dispute.stream_id(season, self._named["dispute"])
+        season = self._codes.get("season")
+        if "dispute" in self._codes:
+            stream = Dispute.stream_id(season, self._codes["dispute"])
             history = self._history(stream)
             if (matter := Dispute.folded(stream, history).matter) is None:
-                self._missing("dispute")
+                self._raise_if_strict("dispute")
                 return None, None
             unit = matter.unit or matter.raised_by
             raising_event = next(
                 event for event in standing(history) if isinstance(event.facts, DisagreementRaised)
             )
             return unit, cluster_of(self._ledger, unit, raising_event.on, self.season())
-        if "complaint" in self._named:
-            return self._of_complaint(Complaint.stream_id(season, self._named["complaint"]))
-        if "meeting" in self._named:
-            stream = Meeting.stream_id(season, self._named["meeting"])
+        if "complaint" in self._codes:
+            return self._complainant_and_cluster(
+                Complaint.stream_id(season, self._codes["complaint"])
+            )
+        if "meeting" in self._codes:
+            stream = Meeting.stream_id(season, self._codes["meeting"])
             return None, Meeting.folded(stream, self._history(stream)).cluster
         return None, None
 
@@ -267,24 +274,24 @@ class _ScopeLoader:
         history = self._ledger.journal.histories([stream])[stream]
         return history if self._strict else (*history[:1], *standing(history[1:]))
 
-    def _of_complaint(self, stream: str) -> tuple[str | None, str | None]:
+    def _complainant_and_cluster(self, stream: str) -> tuple[str | None, str | None]:
         """Return the complaining unit (None: a person complains) and the award's cluster."""
         history = self._history(stream)
         if (matter := Complaint.folded(stream, history).matter) is None:
-            self._missing("complaint")
+            self._raise_if_strict("complaint")
             return None, None
         receipt_event = next(r for r in history if isinstance(r.facts, ComplaintEvent))
         cluster = cluster_of(self._ledger, matter.unit, receipt_event.on, self.season())
         return matter.complainant, cluster
 
-    def _missing(self, name: str, code: str | None = None) -> None:
+    def _raise_if_strict(self, name: str, code: str | None = None) -> None:
         if self._strict:
-            code = code or self._named[name]
-            field = name if name in self._named else None
+            code = code or self._codes[name]
+            field = name if name in self._codes else None
             if name == "season":
                 raise no_season(self._ledger, code, field)
-            english = f"There is no {_ENGLISH.get(name, name)} {code}."
-            raise Unknown(both(f"không có {_VIET[name]} {code}", english), field=field)
+            english = f"There is no {_ENGLISH_NOUNS.get(name, name)} {code}."
+            raise Unknown(both(f"không có {_VIETNAMESE_NOUNS[name]} {code}", english), field=field)
 
 
 _REGISTERED: Mapping[str, tuple[str, Callable[[str, Sequence[AnyRecorded]], object]]] = {
@@ -295,16 +302,16 @@ _REGISTERED: Mapping[str, tuple[str, Callable[[str, Sequence[AnyRecorded]], obje
     "organisation": ("party-organisation", lambda s, h: PartyOrganisation.folded(s, h).name),
 }
 """Names in paths and bodies, with their kind of stream and a check whether it is registered."""
-_STANDS = dict(_REGISTERED.values())
+_REGISTRATION_CHECKS = dict(_REGISTERED.values())
 
 
-def stands(stream: str, history: Sequence[AnyRecorded]) -> bool:
+def has_valid_registration(stream: str, history: Sequence[AnyRecorded]) -> bool:
     """Return whether a stream of the registers has a valid registration."""
-    return bool(_STANDS[stream.partition("/")[0]](stream, history))
+    return bool(_REGISTRATION_CHECKS[stream.partition("/")[0]](stream, history))
 
 
-_ENGLISH = {"dispute": "disagreement", "organisation": "party organisation"}
-_VIET = {
+_ENGLISH_NOUNS = {"dispute": "disagreement", "organisation": "party organisation"}
+_VIETNAMESE_NOUNS = {
     "season": "năm thi đua",
     "unit": "đơn vị",
     "council": "Hội đồng",
@@ -344,4 +351,4 @@ def cluster_of(ledger: Ledger, unit: str, on: date, season: Season | None) -> st
                 for binding in cluster.memberships
                 if binding.what == unit
             ]
-    return belongs_to(sorted(memberships, key=attrgetter("from_day")), on, season)
+    return cluster_on_day(sorted(memberships, key=attrgetter("from_day")), on, season)

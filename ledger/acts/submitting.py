@@ -4,6 +4,9 @@ All commands need the same handling: idempotency, authorisation, retries after c
 and errors that point at request fields. `put` provides it, so a command handler such as
 `scorecard.adjust` only has to gather its inputs and decide. Any request that corrects a wrong
 entry, or enters a document late, is routed from here to `correcting/`.
+
+A `Desk` is a handler's context: the ledger, the `Mandate` (who acts, for whom, on which date) and
+the `Scope` (the season, unit and regulation concerned). A `ValidatingJournal` makes it a dry run.
 """
 
 from collections.abc import Container, Iterator, Mapping
@@ -18,37 +21,49 @@ from pydantic import BaseModel
 
 from ledger.acts.act import (
     ACTIONS,
-    ENVELOPE,
     PRIVATE,
     Action,
     Desk,
     carry_out,
-    scope_named,
-    versions_seen,
+    check_if_match,
+    handler_fields,
+    resolve_scope,
 )
 from ledger.acts.correcting.in_place import correct
-from ledger.acts.correcting.late_papers import as_copied, at_its_day, unless_counted_twice
+from ledger.acts.correcting.late_papers import (
+    append_or_insert,
+    current_positions,
+    decide_late_reprimand,
+)
 from ledger.acts.correcting.replaying import renumber
+from ledger.acts.custom_regulations import adapted_rights
 from ledger.acts.damaged_texts import damaged_texts
-from ledger.acts.days import after, ahead
+from ledger.acts.days import dates_after, future_date_error
 from ledger.acts.default_day import with_default_day
-from ledger.acts.faults import lacking, locate_faults
-from ledger.acts.judging import Judging, Sound, judging
-from ledger.acts.kept_files import unkept_files
+from ledger.acts.dry_runs import ValidatingJournal, ValidationPassed, validating_ledger
+from ledger.acts.faults import locate_faults, missing_field_faults
 from ledger.acts.notices import notices_on
 from ledger.acts.policy import TABLE, Scope
-from ledger.acts.standing_in import authorise, check_paper
-from ledger.acts.steps import holders
+from ledger.acts.proxy_entry import authorise, check_source_document
+from ledger.acts.stored_files import missing_file_errors
 from ledger.journal.journal import Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.fields import fields_with
-from ledger.kernel.refusals import Conflict, Faults, LedgerError, Moved, NotAllowed, Refused, Stale
+from ledger.kernel.refusals import (
+    Conflict,
+    Faults,
+    LedgerError,
+    NotAllowed,
+    Refused,
+    Stale,
+    StreamChanged,
+)
 from ledger.ledger import Ledger
-from ledger.questions.inspecting.entry import positions_named
+from ledger.questions.inspecting.stored_event import positions_named
 
-TRIES = 4
+MAX_ATTEMPTS = 4
 """The maximum number of attempts at a command whose streams keep changing concurrently."""
 
 
@@ -96,20 +111,19 @@ def put(
         command=command,
         dated=True if day else None,
     )
-    if first := ledger.journal.first_answer(mandate, content):
-        return _with_own_events_first(first)
+    if first_receipt := ledger.journal.original_receipt(mandate, content):
+        return _with_own_events_first(first_receipt)
     path_values, body = _with_current_positions(ledger, action.parse_path(path), body)
     body, day_notice = with_default_day(ledger, name, path_values, body)
     if day_notice and (day := vars(body)["on"]):
         mandate = replace(mandate, on=day, dated=True)
-    fields = {name: value for name, value in body if name not in ENVELOPE}
-    request = _Request(action, path_values, body, fields, version)
+    request = _Request(action, path_values, body, handler_fields(body), version)
     try:
         receipt = _submit(request, Desk(ledger, mandate, Scope(), content))
     except LedgerError as error:
         # The same command may have been recorded in the meantime.
-        if first := ledger.journal.first_answer(mandate, content):
-            return _with_own_events_first(first)
+        if first_receipt := ledger.journal.original_receipt(mandate, content):
+            return _with_own_events_first(first_receipt)
         if day_notice and (isinstance(error, NotAllowed) or error.field == "on"):
             *others, last = error.errors
             says = extend_message(last.says, after=extend_message(day_notice, before=". "))
@@ -120,7 +134,11 @@ def put(
     if not ledger.journal.has_read_models:  # Notices need read models; a series has none.
         return receipt
     receipt = receipt._replace(notices=(*receipt.notices, *notices_on(ledger, receipt.events)))
-    return receipt if isinstance(ledger.journal, Judging) else _with_own_events_first(receipt)
+    return (
+        receipt
+        if isinstance(ledger.journal, ValidatingJournal)
+        else _with_own_events_first(receipt)
+    )
 
 
 def _with_own_events_first(receipt: Receipt) -> Receipt:
@@ -132,7 +150,7 @@ def _with_own_events_first(receipt: Receipt) -> Receipt:
 
 
 def _with_current_positions(
-    ledger: Ledger, path_values: dict[str, Any], body: BaseModel
+    ledger: Ledger, path_values: Mapping[str, Any], body: BaseModel
 ) -> tuple[dict[str, Any], BaseModel]:
     """Return a request's path parameters and body, with outdated event positions updated.
 
@@ -140,13 +158,15 @@ def _with_current_positions(
     it refers to such an event by its old position.
     """
     in_path = {name: position for name, position in path_values.items() if type(position) is int}
-    new_positions = as_copied(ledger, [*in_path.values(), *positions_named(body)])
-    path_values = path_values | {
+    new_positions = current_positions(ledger, [*in_path.values(), *positions_named(body)])
+    path_values = dict(path_values) | {
         name: new_positions[position]
         for name, position in in_path.items()
         if position in new_positions
     }
-    return path_values, renumber(body, new_positions) if new_positions else body
+    if new_positions:
+        body = renumber(body, new_positions)
+    return path_values, body
 
 
 class _Request(NamedTuple):
@@ -154,13 +174,13 @@ class _Request(NamedTuple):
 
     Attributes:
         action: The command's definition.
-        where: The path parameters.
+        path_values: The path parameters.
         fields: The body fields that the handler takes, without the metadata common to all commands.
         version: The stream version or versions that the author expects. None skips the check.
     """
 
     action: Action
-    where: Mapping[str, Any]
+    path_values: Mapping[str, Any]
     body: BaseModel
     fields: Mapping[str, Any]
     version: int | Container[int] | None
@@ -169,28 +189,34 @@ class _Request(NamedTuple):
 def _submit(request: _Request, desk: Desk) -> Receipt:
     """Run a command, retrying if a stream that it depends on changes concurrently.
 
-    It makes at most `TRIES` attempts, and queues behind other commands if the stream is contended.
+    A refusal is retried too if a late document has moved an event that the request refers to.
+    It tries at most `MAX_ATTEMPTS` times, and queues behind other commands on a contended stream.
     Errors are raised with their field paths and citations of the regulation that applies.
     """
     action = request.action
-    stream = action.stream.format(**request.where) if action.stream else ""
-    unusable, desk = _validate_body(request.body, desk)
-    tries_left = TRIES
+    stream = action.stream.format(**request.path_values) if action.stream else ""
+    body_errors, desk = _validate_body(request.body, desk)
+    tries_left = MAX_ATTEMPTS
     while True:
         scope = Scope()
         try:
-            with desk.ledger.journal.in_turn(stream), _also_raising(unusable):
-                scope = scope_named(
-                    action, desk.ledger, request.where, request.fields, desk.mandate
+            with desk.ledger.journal.in_turn(stream), _also_raising(body_errors):
+                scope = resolve_scope(
+                    action, desk.ledger, request.path_values, request.fields, desk.mandate
                 )
                 return _route(request, replace(desk, scope=replace(scope, act=action.name)))
-        except LedgerError as answer:
+        except LedgerError as error:
             tries_left -= 1
-            if isinstance(answer, Moved) and tries_left:
-                stream = answer.stream
+            path_values, body = _with_current_positions(
+                desk.ledger, request.path_values, request.body
+            )
+            has_moved = (path_values, body) != (request.path_values, request.body)
+            if tries_left and (has_moved or isinstance(error, StreamChanged)):
+                stream = error.stream if isinstance(error, StreamChanged) else stream
+                request = _Request(action, path_values, body, handler_fields(body), request.version)
                 continue
-            _add_field_paths(answer, request)
-            answer.cite(scope.regulation, scope.rules.cite)
+            _add_field_paths(error, request)
+            error.cite(scope.regulation, scope.rules.cite)
             raise
 
 
@@ -200,26 +226,29 @@ def _route(request: _Request, desk: Desk) -> Receipt:
     A correction replaces a wrong entry. A command with an explicit effective date may be inserted
     before events with later dates. Any other command is appended.
     """
-    action, fields = request.action, vars(request.body)
+    action = request.action
+    fields = vars(request.body)
     # A series of commands runs without read models, and enters its documents in date order.
     has_day = "late" in fields and desk.mandate.dated and desk.ledger.journal.has_read_models
     if not (has_day or fields.get("corrects")):
         return _decide(request, desk)
 
     def decide(dated_desk: Desk) -> Receipt:
-        scope = scope_named(
-            action, dated_desk.ledger, request.where, request.fields, dated_desk.mandate
+        scope = resolve_scope(
+            action, dated_desk.ledger, request.path_values, request.fields, dated_desk.mandate
         )
         scoped_desk = replace(dated_desk, scope=replace(scope, act=action.name))
         return _decide(request._replace(version=None), scoped_desk)
 
-    check_version = partial(versions_seen, action, desk.ledger, request.where, request.version)
+    check_version = partial(
+        check_if_match, action, desk.ledger, request.path_values, request.version
+    )
     if corrects := fields.get("corrects"):
         return correct(replace(desk, versions=check_version()), action, corrects, decide)
     choices = {name: fields[name] for name in ("late", "keep_agreed")}
     has_end_figure = action.name == "scorecard.apply-reprimand" and fields["points"] is not None
-    insert = partial(unless_counted_twice, desk, decide) if has_end_figure else decide
-    return at_its_day(desk, partial(_decide, request), insert, check_version, **choices)
+    insert = partial(decide_late_reprimand, desk, decide) if has_end_figure else decide
+    return append_or_insert(desk, partial(_decide, request), insert, check_version, **choices)
 
 
 def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
@@ -229,30 +258,33 @@ def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
     happened, a file that is not stored, and corrupted text. If there are any, the returned context
     is a dry run, so the command can report its other errors but records nothing.
     """
-    ledger, mandate, faults = desk.ledger, desk.mandate, Faults()
-    for refusal in (*unkept_files(ledger, body), *damaged_texts(body)):
+    ledger, mandate = desk.ledger, desk.mandate
+    faults = Faults()
+    for refusal in (*missing_file_errors(ledger, body), *damaged_texts(body)):
         faults.add(refusal)
-    if any(after(ledger.today(), body)):
+    if any(dates_after(ledger.today(), body)):
         today = ledger.latest_day()
-        for path, day in after(today, body):
-            faults.add(ahead(path, day, today))
+        for path, day in dates_after(today, body):
+            faults.add(future_date_error(path, day, today))
             if path == ("on",):
                 mandate = replace(mandate, on=today, dated=None)
-    return faults, replace(desk, ledger=judging(ledger), mandate=mandate) if faults else desk
+    if faults:
+        desk = replace(desk, ledger=validating_ledger(ledger), mandate=mandate)
+    return faults, desk
 
 
 @contextmanager
-def _also_raising(unusable: Faults) -> Iterator[None]:
-    """Run the block, then raise the validation errors in `unusable` together with its own.
+def _also_raising(body_errors: Faults) -> Iterator[None]:
+    """Run the block, then raise the validation errors in `body_errors` together with its own.
 
-    The author thus sees all errors at once. If `unusable` is empty, the block runs unaffected.
+    The author thus sees all errors at once. If `body_errors` is empty, the block runs unaffected.
     """
-    if not unusable:
+    if not body_errors:
         yield
         return
-    with unusable.at(), suppress(Sound):
+    with body_errors.at(), suppress(ValidationPassed):
         yield
-    unusable.refuse()
+    body_errors.refuse()
 
 
 def _decide(request: _Request, desk: Desk) -> Receipt:
@@ -264,15 +296,15 @@ def _decide(request: _Request, desk: Desk) -> Receipt:
     row = TABLE[action.name]
     try:
         mandate = authorise(
-            ledger, row, holders(scope, action.name), mandate, scope, request.fields
+            ledger, row, adapted_rights(scope, action.name), mandate, scope, request.fields
         )
     except NotAllowed as denial:
         _refuse_day_outside_season(request, desk, denial)
         raise
     faults = Faults()
-    check_paper(faults, row, mandate, request.fields)
+    check_source_document(faults, row, mandate, request.fields)
     desk = replace(desk, mandate=mandate, faults=faults)
-    return carry_out(action, desk, request.where, request.fields, request.version)
+    return carry_out(action, desk, request.path_values, request.fields, request.version)
 
 
 def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed) -> None:
@@ -281,11 +313,15 @@ def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed
     Roles begin with their season, so a typo in a document's year would look like a missing right.
     """
     season, mandate, name = desk.scope.season_state, desk.mandate, request.action.name
-    if season is None or not mandate.dated or (nearest := season.within(mandate.on)) == mandate.on:
+    if (
+        season is None
+        or not mandate.dated
+        or (nearest := season.clamp_date(mandate.on)) == mandate.on
+    ):
         return
-    for day in (nearest, season.within(desk.ledger.today())):
+    for day in (nearest, season.clamp_date(desk.ledger.today())):
         redated_mandate = replace(mandate, on=day)
-        may = holders(desk.scope, name)
+        may = adapted_rights(desk.scope, name)
         try:
             with suppress(Refused):  # the right exists, and something else is lacking
                 authorise(
@@ -293,7 +329,10 @@ def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed
                 )
         except NotAllowed:
             continue
-        says = f"việc này đề {season.outside(mandate.on)}; hãy xem lại ngày của văn bản và của việc"
+        says = (
+            f"việc này đề {season.describe_date_outside(mandate.on)}; "
+            f"hãy xem lại ngày của văn bản và của việc"
+        )
         denial_note = f". Nếu ngày đó đúng: {denial.says}" if mandate.on > nearest else ""
         english = f"{mandate.on} is outside the season, {season.starts_on} to {season.ends_on}."
         raise NotAllowed(
@@ -301,17 +340,19 @@ def _refuse_day_outside_season(request: _Request, desk: Desk, denial: NotAllowed
         ) from denial
 
 
-def _add_field_paths(answer: LedgerError, request: _Request) -> None:
-    """Update the exception `answer` so that each of its errors points at a request field.
+def _add_field_paths(error: LedgerError, request: _Request) -> None:
+    """Update the exception `error` so that each of its errors points at a request field.
 
     Also add an error for each required field that was omitted. Only `Refused` and `Conflict` are
-    changed, and not the stream version conflicts `Stale` and `Moved`.
+    changed, and not the stream version conflicts `Stale` and `StreamChanged`.
     """
-    if not isinstance(answer, Refused | Conflict) or isinstance(answer, Stale | Moved):
+    if not isinstance(error, Refused | Conflict) or isinstance(error, Stale | StreamChanged):
         return
     body = request.body
-    errors = locate_faults(body, [*answer.errors, *lacking(body)], request.action.parameters)
-    if len(errors) == len(answer.errors):
-        answer.errors = errors  # no error was added, so the message still applies
+    errors = locate_faults(
+        body, [*error.errors, *missing_field_faults(body)], request.action.parameters
+    )
+    if len(errors) == len(error.errors):
+        error.errors = errors  # no error was added, so the message still applies
     else:
-        answer.tell(errors)
+        error.tell(errors)

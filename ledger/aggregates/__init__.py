@@ -13,6 +13,7 @@ from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import Dispute
+from ledger.aggregates.document_register import PaperRegister
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.evidence_bundle import EvidenceBundles
@@ -26,7 +27,6 @@ from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import Objections
 from ledger.aggregates.overruling import Overrulings
-from ledger.aggregates.paper import PaperRegister
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reading_pass import ReadingPasses

@@ -11,7 +11,8 @@ Names are dated, so a document of 2024 keeps the name of 2024. Dissolving is fin
 never reused, and a body's past actions are never attributed to its successors. A body bound to
 a council acts only in that council's affairs. A body bound to none, such as the City, acts wherever
 its kind allows.
-Stream: `body/<code>`.
+Stream: `body/<code>`. An event's `identity` names the fields that identify its subject, `sets` the
+values that another event can overwrite, and `rests_on` the earlier events that it depends on.
 """
 
 from dataclasses import dataclass, field, replace
@@ -32,8 +33,8 @@ from ledger.kernel.events import AnyRecorded, Event, StatedText
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import CouncilCode, Document, FromDay, Name, ToDay
-from ledger.kernel.values import Code, DocumentRef, as_per, viet_day
-from ledger.rulebook.binding import Bindings, in_order, viet_days
+from ledger.kernel.values import Code, DocumentRef, citation_suffix, viet_day
+from ledger.rulebook.binding import Bindings, require_days_in_order, viet_days
 
 
 class BodyKind(StrEnum):
@@ -168,7 +169,7 @@ class BodyBound(Event, topic="body.bound.v1", called="cơ quan phục vụ Hội
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.name} phục vụ Hội đồng {self.council} {viet_days(self.from_day, self.to_day)}"
-            f"{as_per(self.document)}"
+            f"{citation_suffix(self.document)}"
         )
 
 
@@ -189,7 +190,7 @@ class BodyBindingEnded(Event, topic="body.binding-ended.v1", called="thôi phụ
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.name} thôi phục vụ Hội đồng {self.council} sau ngày {viet_day(self.to_day)}"
-            f"{as_per(self.document)}"
+            f"{citation_suffix(self.document)}"
         )
 
 
@@ -253,10 +254,10 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
         out of order, or if it already serves that council during the period.
         """
         self._require_registered()
-        in_order(from_day, to_day, under=None)
+        require_days_in_order(from_day, to_day, under=None)
         if self.to_day is not None and self.to_day < from_day:
             raise self._dissolved_error("from_day")
-        if clash := self.councils.clash(council, from_day, to_day):
+        if clash := self.councils.overlapping(council, from_day, to_day):
             raise Refused(
                 f"{self.names.last} đang phục vụ Hội đồng {council} {clash.days()}",
                 field="from_day",
@@ -305,11 +306,13 @@ class Body(Organisation, kind="body", key=("body",), called="cơ quan {0}"):
                     kind=e.kind,
                     under=e.under,
                     from_day=e.from_day,
-                    names=self.names.borne_before(e.name, e.from_day),
+                    names=self.names.with_original_name(e.name, e.from_day),
                 )
             case BodyBound() as e:
-                return replace(self, councils=self.councils.bound(e.council, e.from_day, e.to_day))
+                return replace(
+                    self, councils=self.councils.with_binding(e.council, e.from_day, e.to_day)
+                )
             case BodyBindingEnded() as e:
-                return replace(self, councils=self.councils.cut(e.council, e.to_day))
+                return replace(self, councils=self.councils.with_end_on(e.council, e.to_day))
             case _:
                 return Organisation.after(self, recorded)

@@ -112,15 +112,15 @@ class CalendarFeed(
             raise Refused("không có địa chỉ nào đang dùng với mã này", field="secret_sha256")
         return CalendarAddressRevoked(secret_sha256=secret_sha256, issued_to=issued_to)
 
-    def opens(self, secret: str) -> bool:
+    def accepts_secret(self, secret: str) -> bool:
         """Return whether a secret belongs to an active calendar URL, comparing in constant time."""
         digest = sha256(secret.encode()).hexdigest()
         matches = [hmac.compare_digest(digest, active_hash) for active_hash, _ in self.in_use]
         return any(matches)
 
-    def taken_by(self, secret: str) -> str | None:
+    def requester_of(self, secret: str) -> str | None:
         """Return who requested the calendar URL with this secret, or None if it is not active."""
-        if not self.opens(secret):
+        if not self.accepts_secret(secret):
             return None
         return dict(self.takers)[sha256(secret.encode()).hexdigest()]
 

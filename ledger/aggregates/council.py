@@ -7,13 +7,14 @@ calls it the standing body (Thường trực Hội đồng; in the guidance phò
       LedgerKeptFrom                       once
 
 There is one standing body at a time. A council's code is never reused. Stream: `council/<code>`.
+`ledger.kernel.events.Event` explains the events' class attributes, such as `sets` and `rests_on`.
 """
 
 from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, Literal, Self
 
-from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.actors import refuse_city_code
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.dependence import mentions, steps
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State, StatedText
@@ -22,11 +23,11 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import BodyCode, Document, FromDay, Name, ToDay
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import DocumentRef, PastDay, as_per, viet_day
-from ledger.rulebook.binding import Bindings, in_order, viet_days
+from ledger.kernel.values import DocumentRef, PastDay, citation_suffix, viet_day
+from ledger.rulebook.binding import Bindings, require_days_in_order, viet_days
 
-DIRECTION = clause_about("cluster.members")
-STANDING_BODY = clause_about("council.standing-body")
+COUNCIL_CLAUSE = clause_about("cluster.members")
+STANDING_BODY_CLAUSE = clause_about("council.standing-body")
 
 Level = Literal["COMMUNE", "DISTRICT", "CITY"]
 """Cấp xã (after 1/7/2025), cấp huyện (to 30/6/2025), cấp tỉnh."""
@@ -56,7 +57,7 @@ class CouncilEstablished(
         """Describe the event in plain Vietnamese."""
         return (
             f"Thành lập {self.name} ({_LEVELS[self.level]}) từ ngày {viet_day(self.from_day)}"
-            f"{as_per(self.document)}"
+            f"{citation_suffix(self.document)}"
         )
 
 
@@ -84,7 +85,7 @@ class StandingBodyNamed(
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} làm Thường trực Hội đồng {viet_days(self.from_day, self.to_day)}"
-            f"{as_per(self.document)}"
+            f"{citation_suffix(self.document)}"
         )
 
 
@@ -109,7 +110,7 @@ class StandingBodyEnded(
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} thôi làm Thường trực Hội đồng sau ngày {viet_day(self.to_day)}"
-            f"{as_per(self.document)}"
+            f"{citation_suffix(self.document)}"
         )
 
 
@@ -157,8 +158,10 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
     ) -> CouncilEstablished:
         """Establish the council. Raises Refused if its code is taken or reserved for the City."""
         if self.name:
-            raise Refused(f"mã {self.code(1)} đã là của {self.name}", under=DIRECTION, field="code")
-        must_not_be_the_citys(self.code(1), under=DIRECTION)
+            raise Refused(
+                f"mã {self.code(1)} đã là của {self.name}", under=COUNCIL_CLAUSE, field="code"
+            )
+        refuse_city_code(self.code(1), under=COUNCIL_CLAUSE)
         return CouncilEstablished(name=name, level=level, from_day=from_day, document=document)
 
     def name_standing_body(
@@ -174,12 +177,12 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
         Raises Refused if the period overlaps another appointment, which must be ended first.
         """
         self._require_established()
-        in_order(from_day, to_day, under=STANDING_BODY)
+        require_days_in_order(from_day, to_day, under=STANDING_BODY_CLAUSE)
         if clash := next((b for b in self.bodies if b.overlaps(from_day, to_day)), None):
             raise Refused(
                 f"{clash.what} đang là Thường trực Hội đồng {clash.days()}; "
                 "phải kết thúc trước khi giao cho cơ quan khác",
-                under=STANDING_BODY,
+                under=STANDING_BODY_CLAUSE,
                 field="from_day",
             )
         return StandingBodyNamed(body=body, from_day=from_day, to_day=to_day, document=document)
@@ -200,7 +203,7 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
         if not self.bodies.running(body, to_day):
             raise Refused(
                 f"ngày {viet_day(to_day)} {body} không đang làm Thường trực Hội đồng để kết thúc",
-                under=STANDING_BODY,
+                under=STANDING_BODY_CLAUSE,
                 field="to_day",
             )
         return StandingBodyEnded(body=body, to_day=to_day, document=document, reason=reason)
@@ -227,7 +230,9 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
     def _require_established(self) -> None:
         """Raise Refused if the council has not been established."""
         if not self.name:
-            raise Refused(f"chưa có Hội đồng mang mã {self.code(1)}", under=DIRECTION, field="code")
+            raise Refused(
+                f"chưa có Hội đồng mang mã {self.code(1)}", under=COUNCIL_CLAUSE, field="code"
+            )
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Apply one event and return the new state."""
@@ -235,9 +240,9 @@ class Council(State, kind="council", key=("council",), called="Hội đồng {0}
             case CouncilEstablished() as e:
                 return replace(self, name=e.name, level=e.level, from_day=e.from_day)
             case StandingBodyNamed() as e:
-                return replace(self, bodies=self.bodies.bound(e.body, e.from_day, e.to_day))
+                return replace(self, bodies=self.bodies.with_binding(e.body, e.from_day, e.to_day))
             case StandingBodyEnded() as e:
-                return replace(self, bodies=self.bodies.cut(e.body, e.to_day))
+                return replace(self, bodies=self.bodies.with_end_on(e.body, e.to_day))
             case LedgerKeptFrom() as e:
                 return replace(self, kept_from=e.kept_from)
             case NameCorrected() as e if self.name:

@@ -19,7 +19,7 @@ from ledger.kernel.refusals import Faults
 from ledger.kernel.terms import Document, LegalBasis, UnitCode
 from ledger.kernel.values import DocumentRef, Position
 
-_WITH_PERSONS = (
+_TOPICS_NAMING_PERSONS = (
     "conduct.", "complaint.", "dispute.", "scorecard.", "year.", "name-register.", "inquiry.",
     "overruling.",
 )  # fmt: skip
@@ -27,7 +27,7 @@ _WITH_PERSONS = (
 ErasedAt = Annotated[
     tuple[Position, ...],
     Called("Sự kiện", "Số của từng sự kiện có phần phải xóa.", [412]),
-    Topics(*_WITH_PERSONS),
+    Topics(*_TOPICS_NAMING_PERSONS),
 ]
 Approver = Annotated[
     Actor,
@@ -101,16 +101,19 @@ class ErasureRegister(
         """
         faults = Faults()
         for index, position in enumerate(positions):
-            path, event = ("positions", index), f"sự kiện số {position}"
+            path = ("positions", index)
+            event = f"sự kiện số {position}"
             if position in self.ordered:
                 faults.check(False, f"{event} đã có lệnh xóa theo luật", path=path)  # noqa: FBT003
             else:
                 faults.check(position in erasable, f"{event} không có phần được xóa", path=path)
         basis = faults.require(law, "xóa theo luật phải nêu căn cứ pháp luật", field="law")
-        paper = faults.basis(
+        paper = faults.require_justification(
             document, "xóa theo luật phải dẫn văn bản quyết định", field="document"
         )
-        second = faults.require(approver, "xóa theo luật phải có người phê duyệt", field="approver")
+        checked_approver = faults.require(
+            approver, "xóa theo luật phải có người phê duyệt", field="approver"
+        )
         faults.check(
             approver is None or approver.person != by.person,
             "người phê duyệt phải là người khác với người ra lệnh",
@@ -121,7 +124,7 @@ class ErasureRegister(
             positions=tuple(sorted(positions)),
             law=basis,
             document=paper,
-            approver=second,
+            approver=checked_approver,
             units=tuple(units),
             with_copies=with_copies or None,
         )

@@ -19,7 +19,7 @@ from ledger.kernel.terms import CriterionCode, Document, StatedContent, Subject
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef
 
-GATHERING = clause_about("evidence.provide")
+EVIDENCE_CLAUSE = clause_about("evidence.provide")
 
 
 class EvidenceProvided(
@@ -72,7 +72,9 @@ class Evidence(
         """
         if document is None:
             raise Unjustified(
-                "cung cấp kết quả của đơn vị phải dẫn văn bản", under=GATHERING, field="document"
+                "cung cấp kết quả của đơn vị phải dẫn văn bản",
+                under=EVIDENCE_CLAUSE,
+                field="document",
             )
         return EvidenceProvided(
             source=source, subject=subject, criterion=criterion, document=document, content=content

@@ -20,7 +20,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, Points, Position, Text, Value, viet
 from ledger.rulebook.regulation import Regulation
 
-DECISION = clause_about("award.decide")
+DECISION_CLAUSE = clause_about("award.decide")
 
 GradeCode = Annotated[
     Code, Called("Xếp loại", "Mức xếp loại, như trong văn bản.", "TOT"), CodeOf("grade")
@@ -52,11 +52,8 @@ class GradeByRules(Value):
         if self.points is None and (self.pending or self.name is None):
             return "chưa có điểm"
         points = "" if self.points is None else f"{viet(self.points)} điểm, "
-        grade = (
-            f"{'không quá ' if self.pending else ''}loại {self.name}"
-            if self.name
-            else "chưa thuộc loại nào"
-        )
+        at_most = "không quá " if self.pending else ""
+        grade = f"{at_most}loại {self.name}" if self.name else "chưa thuộc loại nào"
         return f"{points}{grade}{', còn thiếu thông tin' if self.pending else ''}"
 
     def is_contradicted_by(self, grade: str, rules: Regulation) -> bool:
@@ -74,6 +71,8 @@ class GradeDecided(
 ):
     """The council decided a unit's grade. `replaces` is the position of the previous decision."""
 
+    # For corrections (see `Event`): it overwrites the grade and depends on its meeting. Correcting
+    # another event neither voids it nor changes the fields in `as_known`.
     identity = ()
     sets = (Sets("grade", to="grade"),)
     rests_on = (AT_ITS_MEETING,)
@@ -105,8 +104,8 @@ class GradeDecided(
 class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loại của {1}, năm {0}"):
     """A unit's current grade decision and its position: None and 0 before the first decision."""
 
-    of_members = True
-    review_cause = "GRADE_MOVED"
+    of_members = True  # the unit must be in a cluster in this season
+    review_cause = "GRADE_MOVED"  # cited when a changed grade flags an award for review
 
     decided: GradeDecided | None = None
     position: int = 0
@@ -131,17 +130,17 @@ class UnitGrade(State, kind="grade", key=("season", "unit"), called="xếp loạ
         earlier grade is replaced without a reason.
         """
         names = {rule.code: rule.name for rule in rules.grades}
-        faults = Faults(DECISION)
+        faults = Faults(DECISION_CLAUSE)
         choices = ", ".join(f"{code} ({name})" for code, name in names.items())
         faults.check(
             grade in names, f"không có mức xếp loại {grade}; quy định có: {choices}", field="grade"
         )
-        paper = faults.paper(document, "quyết định xếp loại")
+        paper = faults.require_document(document, "quyết định xếp loại")
         if self.decided and self.decided.grade == grade:
             says = f"đơn vị đã được xếp loại {self.decided.name} (sự kiện số {self.position})"
             faults.check(False, says, field="grade")  # noqa: FBT003
         elif self.decided:
-            faults.reason(reason, f"thay xếp loại {self.decided.name}")
+            faults.require_reason(reason, f"thay xếp loại {self.decided.name}")
         faults.refuse()
         return GradeDecided(
             grade=grade,

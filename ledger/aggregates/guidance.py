@@ -25,12 +25,21 @@ from ledger.kernel.refusals import Faults
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import ClusterCode, Document, MeetingNamed, UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, EffectiveDay, Position, Text, Value, viet_day
+from ledger.kernel.values import (
+    Code,
+    DocumentRef,
+    EffectiveDay,
+    Position,
+    Text,
+    Value,
+    meeting_suffix,
+    viet_day,
+)
 from ledger.rulebook.regulation import AwardLevel, Regulation
 
-STRUCTURE = clause_about("award.quota")
-DOSSIER = clause_about("award.file")
-TIED_LEAST = 2
+QUOTA_CLAUSE = clause_about("award.quota")
+DOSSIER_CLAUSE = clause_about("award.file")
+MIN_TIED_UNITS = 2
 
 
 class Quota(Value):
@@ -92,7 +101,7 @@ class AnnualGuidanceIssued(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         quotas = "; ".join(
-            f"{quota.cluster} {quota.number} {self.said.award(quota.level)}"
+            f"{quota.cluster} {quota.number} {self.display_names.award(quota.level)}"
             for quota in self.quotas
         )
         items = ", ".join(item.name for item in self.dossier_items)
@@ -103,7 +112,7 @@ class AnnualGuidanceIssued(
         )
         instead = f", thay hướng dẫn tại sự kiện số {self.replaces}" if self.replaces else ""
         return (
-            f"{self.said.body('DISTRICT')} hướng dẫn khen thưởng trong năm{instead}, "
+            f"{self.display_names.body('DISTRICT')} hướng dẫn khen thưởng trong năm{instead}, "
             f"theo {self.document.printed}. "
             f"Số lượng: {quotas or 'không nêu'}; hồ sơ gồm: {items or 'không nêu'}{until}"
         )
@@ -132,10 +141,10 @@ class QuotaTieDecided(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = meeting_suffix(self.meeting)
         return (
             "Hội đồng TĐKT quyết định thứ tự xét "
-            f"{self.said.award(self.level)} của {self.cluster}{at_meeting}: "
+            f"{self.display_names.award(self.level)} của {self.cluster}{at_meeting}: "
             f"{', '.join(self.units)}, theo {self.document.printed}"
         )
 
@@ -159,7 +168,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
     document: DocumentRef | None = None
     ties: Mapping[tuple[str, str], tuple[str, ...]] = field(default_factory=dict)
 
-    def missing(self, items: Sequence[str]) -> tuple[str, ...]:
+    def missing_items(self, items: Sequence[str]) -> tuple[str, ...]:
         """Return the codes of the required application documents (B.III.3) absent from `items`."""
         return tuple(item.code for item in self.items if item.code not in items)
 
@@ -178,25 +187,25 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
         guidance sets nothing.
         """
         faults = Faults()
-        paper = faults.basis(
-            document, "hướng dẫn hằng năm phải dẫn văn bản", under=STRUCTURE, field="document"
+        paper = faults.require_justification(
+            document, "hướng dẫn hằng năm phải dẫn văn bản", under=QUOTA_CLAUSE, field="document"
         )
-        faults.once(
+        faults.check_unique(
             ((q.cluster, q.level) for q in quotas),
             "một mức khen thưởng của một cụm, khối ghi hai lần",
-            under=STRUCTURE,
+            under=QUOTA_CLAUSE,
             field="quotas",
         )
-        faults.once(
+        faults.check_unique(
             (item.code for item in items),
             "một loại giấy tờ ghi hai lần",
-            under=DOSSIER,
+            under=DOSSIER_CLAUSE,
             field="dossier_items",
         )
         faults.check(
             quotas or items or deadline,
             "hướng dẫn phải nêu ít nhất số lượng, thành phần hồ sơ hoặc hạn gửi",
-            under=STRUCTURE,
+            under=QUOTA_CLAUSE,
             field="quotas",
         )
         faults.refuse()
@@ -205,7 +214,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
             dossier_items=tuple(items),
             dossier_deadline=deadline,
             replaces=self.issued or None,
-            wording=Wording.of(rules).stored("DISTRICT", *(q.level for q in quotas)),
+            wording=Wording.of(rules).subset_to_store("DISTRICT", *(q.level for q in quotas)),
             document=paper,
         )
 
@@ -225,7 +234,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
         Raises Refused if the award has no quota or limit, if `units` has duplicates or fewer than
         two entries, or if the document or reason is missing.
         """
-        faults = Faults(STRUCTURE)
+        faults = Faults(QUOTA_CLAUSE)
         wording = Wording.of(rules)
         award = rules.award(level) if rules else None
         faults.check(
@@ -234,12 +243,12 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
             field="level",
         )
         faults.check(
-            len(set(units)) == len(units) >= TIED_LEAST,
+            len(set(units)) == len(units) >= MIN_TIED_UNITS,
             "phải nêu ít nhất hai đơn vị, mỗi đơn vị một lần, theo thứ tự",
             field="units",
         )
-        paper = faults.paper(document, "quyết định thứ tự")
-        stated_reason = faults.reason(reason, "quyết định thứ tự")
+        paper = faults.require_document(document, "quyết định thứ tự")
+        stated_reason = faults.require_reason(reason, "quyết định thứ tự")
         faults.refuse()
         return QuotaTieDecided(
             cluster=cluster,
@@ -248,7 +257,7 @@ class Guidance(State, kind="guidance", key=("season",), called="hướng dẫn k
             meeting=meeting,
             document=paper,
             reason=stated_reason,
-            wording=wording.stored(level),
+            wording=wording.subset_to_store(level),
         )
 
     def after(self, recorded: AnyRecorded) -> Self:

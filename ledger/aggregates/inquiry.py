@@ -7,6 +7,8 @@ every role can read the journal. The stream also holds the reasons that authors 
 confirmation page warned that their command would raise a signal (a possible irregularity).
 
 Stream: `inquiry/<season>/<unit>`, for the unit that answers or that the signal is about.
+`Called` gives a field's label, hint and example. Class variables such as `identity` describe an
+event to the generic code for corrections and date checks; see `Event`.
 """
 
 from collections.abc import Mapping, Sequence
@@ -140,7 +142,7 @@ class Inquiry(NamedTuple):
         """Return whether the unit has yet to answer the inspector's question."""
         return not self.answers
 
-    def late(self, today: date) -> int:
+    def days_late(self, today: date) -> int:
         """Return how many days late the first answer was or, if there is none, is as of `today`."""
         return days_late(self.due, next(iter(self.answers.values()), today))
 
@@ -198,7 +200,7 @@ class Inquiries(
             inquiry=inquiry, about=unit, late=late or None, document=document, answer=answer
         )
 
-    def volunteer(self, signal: str, title: str, reason: str) -> ReasonVolunteered:
+    def volunteer_reason(self, signal: str, title: str, reason: str) -> ReasonVolunteered:
         """Record an author's unprompted explanation of a command that raises an inspection signal.
 
         `signal` is the key of the possible irregularity, and `title` its display name.

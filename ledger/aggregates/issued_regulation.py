@@ -19,7 +19,7 @@ from ledger.kernel.terms import CouncilCode, Document
 from ledger.kernel.values import Code, DocumentRef, Text, Value
 from ledger.rulebook.regulation import SHIPPED, NamedBody, Regulation
 
-NO_PAPER = DocumentRef(printed="mẫu của sổ cái (cơ quan chưa có văn bản)")
+PLACEHOLDER_DOCUMENT = DocumentRef(printed="mẫu của sổ cái (cơ quan chưa có văn bản)")
 """The placeholder document for an office that uses a template without formally issuing it."""
 
 
@@ -57,7 +57,8 @@ class OwnNames(Value):
 
     def by_body(self) -> dict[NamedBody, str]:
         """Return the names that are set, keyed by the organisation codes that a regulation uses."""
-        return {body: name for body in get_args(NamedBody) if (name := getattr(self, body.lower()))}
+        names = {body: getattr(self, body.lower()) for body in get_args(NamedBody)}
+        return {body: name for body, name in names.items() if name}
 
 
 class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành quy định"):
@@ -68,6 +69,7 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
     `own_names` and `replaces` override the values in the file.
     """
 
+    # For corrections: no key fields, overwritable values or prerequisites; it registers the id.
     identity = ()
     sets = ()
     rests_on = ()
@@ -83,9 +85,9 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
     own_names: Annotated[OwnNames | None, Called("Tên các cơ quan của mình")] = None
 
     @property
-    def stand_ins(self) -> frozenset[str]:
+    def placeholder_fields(self) -> frozenset[str]:
         """Return the names of placeholder fields: `document`, if no real document was issued."""
-        return frozenset({"document"} if self.document == NO_PAPER else ())
+        return frozenset({"document"} if self.document == PLACEHOLDER_DOCUMENT else ())
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
@@ -94,7 +96,7 @@ class RegulationIssued(Event, topic="regulation.issued.v1", called="ban hành qu
         if self.taken_from:
             source = f"«{self.title}» từ {self.taken_from}"
             return f"Tiếp nhận nguyên văn {source}{instead}, theo {self.document.printed}"
-        verb = "Tạm dùng" if self.stand_ins else "Ban hành"
+        verb = "Tạm dùng" if self.placeholder_fields else "Ban hành"
         return f"{verb} «{self.title}»{instead}, theo {self.document.printed}"
 
 
@@ -132,7 +134,7 @@ class IssuedRegulation(State, kind="regulation", key=("regulation",), called="qu
             else f"mã {rules.id} đã là của một quy định khác; bản sửa phải mang mã mới",
             field="text",
         )
-        paper = faults.paper(document, "ban hành quy định")
+        paper = faults.require_document(document, "ban hành quy định")
         faults.refuse()
         return RegulationIssued(
             title=rules.title,
@@ -151,5 +153,5 @@ class IssuedRegulation(State, kind="regulation", key=("regulation",), called="qu
         return replace(self, issued=facts) if isinstance(facts, RegulationIssued) else self
 
 
-REGULATIONS = IssuedRegulation.stream_prefix()
+REGULATION_STREAM_PREFIX = IssuedRegulation.stream_prefix()
 """The prefix of the streams of all issued regulations."""

@@ -23,7 +23,7 @@ from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document
 from ledger.kernel.values import Day, DocumentRef, Position, Text, Value
 from ledger.proofs.merkle.keys import ED25519, VerifierKey
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.strict_parsing import MerkleError
 
 Origin = Annotated[Text, Called("Tên nhật ký")]
 AppKey = Annotated[
@@ -44,7 +44,7 @@ LastDoubtful = Annotated[
 ]
 
 
-class Older(NamedTuple):
+class PreSigningEvents(NamedTuple):
     """The events that predate signing and have now been signed, with the Merkle root over them.
 
     `app` is the public key that signed them (C2SP vkey). `root` is the RFC 6962 root of leaves 1 to
@@ -180,18 +180,22 @@ class SuccessorBegun(
     reason: StatedText = None
 
     @property
-    def lacks(self) -> str:
+    def loss_description(self) -> str:
         """Describe in Vietnamese what was lost: events of the old log, or one of its keys."""
-        copy = (
+        if not self.seen and not self.copied_at:  # No events are missing, so a key was lost.
+            return phrase("khóa của nhật ký cũ hoặc của nhân chứng tại chỗ đã mất")
+        backup = (
             phrase("bản sao lưu lúc {copied_at}", copied_at=self.copied_at)
             if self.copied_at
             else phrase("một bản cũ hơn")
         )
-        if not self.seen and not self.copied_at:
-            return phrase("khóa của nhật ký cũ hoặc của nhân chứng tại chỗ đã mất")
-        if not self.seen:
-            return phrase("sổ được phục hồi từ {copy}, có thể thiếu những gì ghi sau đó", copy=copy)
-        first, last = self.position + 1, max(sighting.size for sighting in self.seen)
+        if not self.seen:  # "Restored from the backup; whatever came later may be missing."
+            return phrase(
+                "sổ được phục hồi từ {copy}, có thể thiếu những gì ghi sau đó", copy=backup
+            )
+        # Observers saw a longer log, which shows which events are missing.
+        first = self.position + 1
+        last = max(sighting.size for sighting in self.seen)
         missing_range = (
             phrase("số {first} đến {last}", first=first, last=last)
             if last > first
@@ -199,9 +203,9 @@ class SuccessorBegun(
         )
         return phrase(
             "sổ được phục hồi từ {copy}, thiếu sự kiện {which} của nhật ký cũ ({seen})",
-            copy=copy,
+            copy=backup,
             which=missing_range,
-            seen=viet_seen(self.seen),
+            seen=describe_sightings(self.seen),
         )
 
     def words(self) -> str:
@@ -213,7 +217,7 @@ class SuccessorBegun(
             before=self.before,
             position=self.position,
             document=self.document.printed,
-            lacks=self.lacks,
+            lacks=self.loss_description,
         )
 
 
@@ -242,15 +246,20 @@ class ClockConfirmed(Event, topic="log.clock-confirmed.v1", called="xác nhận 
     @property
     def consequences(self) -> list[str]:
         """Return Vietnamese notes on which events have doubtful times, and any clock setback."""
-        upto = f" đến số {self.last}" if self.last != self.first else ""
-        doubtful = [f"sự kiện số {self.first}{upto} mang giờ không chắc"] if self.first else []
-        back = [f"giờ của sổ được lùi lại từ {self.set_back_from}"] if self.set_back_from else []
-        return [*doubtful, *back]
+        notes = []
+        if self.first:
+            range_end = f" đến số {self.last}" if self.last != self.first else ""
+            notes.append(f"sự kiện số {self.first}{range_end} mang giờ không chắc")
+        if self.set_back_from:
+            notes.append(f"giờ của sổ được lùi lại từ {self.set_back_from}")
+        return notes
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        apart = [f"máy chạy dịch vụ lệch {abs(self.apart)} phút"] if self.apart else []
-        return "; ".join(["Xác nhận đồng hồ của sổ đang đúng", *self.consequences, *apart])
+        """Say in Vietnamese that the clock is right, with the consequences and any clock skew."""
+        parts = ["Xác nhận đồng hồ của sổ đang đúng", *self.consequences]
+        if self.apart:
+            parts.append(f"máy chạy dịch vụ lệch {abs(self.apart)} phút")
+        return "; ".join(parts)
 
 
 _OBSERVERS = {
@@ -258,9 +267,10 @@ _OBSERVERS = {
     "sổ hứa": "the file of promises",
     "nhật ký tại đây": "the log here",
 }
+"""English names of the observers that are parts of this installation."""
 
 
-def viet_seen(sightings: Iterable[Seen]) -> str:
+def describe_sightings(sightings: Iterable[Seen]) -> str:
     """Describe in Vietnamese how many events of the transparency log each observer has seen."""
     return join_messages(
         "; ",
@@ -277,23 +287,28 @@ def viet_seen(sightings: Iterable[Seen]) -> str:
 
 
 def key_id(vkey: str) -> str:
-    """Return the id (8 hex digits) of a public key, or "" if `vkey` is not a public key.
+    """Return the id (8 hex digits) of a public key `<name>+<id>+<key>`, or "" for other text.
 
     The same id appears in the log entries that the key verifies.
     """
-    return vkey.split("+")[1] if vkey.count("+") > 1 else ""
+    match vkey.split("+"):
+        case [_name, identifier, _key, *_]:  # The key is base64, so it may contain "+".
+            return identifier
+        case _:
+            return ""
 
 
-class Behind(NamedTuple):
+class LogGap(NamedTuple):
     """What is known about the events that the transparency log has and this ledger lacks."""
 
-    before: str
+    old_log: str
     """The name of the log that has the missing events."""
     position: int
+    """The last event that this ledger shares with that log. `root` is the Merkle root up to it."""
     root: str
-    seen: tuple[Seen, ...]
+    sightings: tuple[Seen, ...]
     copied_at: str | None = None
-    keyless: bool = False
+    is_key_lost: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -306,6 +321,7 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
     continues. `doubtful` and `apart` come from the `ClockConfirmed` events.
     """
 
+    # The refusal shown to whoever tries to void one of these events: "what is signed is signed".
     final = (
         "việc về khóa ký và nhật ký không tuyên bố ghi nhầm, vì điều đã ký thì đã ký; công bố "
         "nhầm khóa thì thay bằng khóa khác"
@@ -333,7 +349,10 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         return replace(state, version=history[-1].version if history else 0)
 
     def begin(
-        self, older: Older, *, by_itself: Annotated[bool, Called("Chương trình tự làm")] = False
+        self,
+        older: PreSigningEvents,
+        *,
+        by_itself: Annotated[bool, Called("Chương trình tự làm")] = False,
     ) -> EntriesBegun:
         """Record that the events which predate signing have now been given signed log entries.
 
@@ -370,11 +389,11 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             raise Refused("khóa của ứng dụng vừa được thay; hãy xem lại rồi thử lại")
         faults = Faults()
         with faults.at():
-            new = self._validate_new_key(app, signing, has_signed=has_signed)
+            new_key = self._validate_new_key(app, signing, has_signed=has_signed)
         with faults.at():
             paper = _require_justification(document, reason)
         faults.refuse()
-        return AppKeyReplaced(app=new, before=key_id(signing), document=paper, reason=reason)
+        return AppKeyReplaced(app=new_key, before=key_id(signing), document=paper, reason=reason)
 
     def recover_key(
         self,
@@ -395,15 +414,15 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             raise Refused("khóa đang dùng vẫn là khóa mà sổ biết; không có khóa nào mất")
         faults = Faults()
         with faults.at():
-            new = self._validate_new_key(app, None, has_signed=has_signed)
+            new_key = self._validate_new_key(app, signing=None, has_signed=has_signed)
         with faults.at():
             paper = _require_justification(document, reason)
         faults.refuse()
-        return AppKeyRecovered(app=new, before=lost, document=paper, reason=reason)
+        return AppKeyRecovered(app=new_key, before=lost, document=paper, reason=reason)
 
-    def succeed(
+    def begin_successor(
         self,
-        behind: Behind,
+        behind: LogGap,
         *,
         origin: str,
         log: str,
@@ -415,20 +434,20 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         `origin` and `log` are the new log's name and public key. Raises Refused if the old log can
         still continue, or if the document or reason is missing.
         """
-        lacks_events = any(sighting.size > behind.position for sighting in behind.seen)
-        if not (lacks_events or behind.copied_at or behind.keyless):
+        lacks_events = any(sighting.size > behind.position for sighting in behind.sightings)
+        if not (lacks_events or behind.copied_at or behind.is_key_lost):
             raise Refused(
                 "sổ không thiếu sự kiện nào mà nhật ký đã có; nhật ký đang dùng đi tiếp được, "
                 "không mở nhật ký mới"
             )
         paper = _require_justification(document, reason)
         return SuccessorBegun(
-            before=behind.before,
+            before=behind.old_log,
             position=behind.position,
             root=behind.root,
             origin=origin,
             log=log,
-            seen=behind.seen,
+            seen=behind.sightings,
             copied_at=behind.copied_at,
             document=paper,
             reason=reason,
@@ -454,25 +473,18 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
         Raises Refused if the reason is missing or the range is invalid.
         """
         faults = Faults()
-        faults.basis(reason, "phải nêu lý do", field="reason")
-        faults.check(first or not last, "phải nêu giờ sai từ sự kiện nào", field="first")
-        says = f"sổ mới có {head} sự kiện"
-        if faults.check((first or 0) <= head, says, field="first") and last:
-            in_order = (first or 0) <= last <= head
-            faults.check(in_order, f"phải từ số {first or 1} đến số {head}", field="last")
+        faults.require_justification(reason, "phải nêu lý do", field="reason")
+        _check_doubtful_range(faults, first, last, head=head)
         faults.refuse()
-        stated_ends = [first, last or head] if first else []
-        ends = [
-            *stated_ends,
-            *(
-                position
-                for position in ahead
-                if not any(position in span for span in self.doubtful)
-            ),
-        ]
+        # The event marks one range, just wide enough to hold all these positions.
+        positions = [first, last or head] if first else []
+        for position in ahead:
+            is_already_doubtful = any(position in span for span in self.doubtful)
+            if not is_already_doubtful:
+                positions.append(position)
         return ClockConfirmed(
-            first=min(ends, default=None),
-            last=max(ends, default=None),
+            first=min(positions, default=None),
+            last=max(positions, default=None),
             set_back_from=set_back_from,
             apart=apart,
             reason=reason,
@@ -488,11 +500,13 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
             key = VerifierKey.parse(app.strip())
         except MerkleError as error:
             raise Refused(f"không phải khóa công khai: {error}", field="app") from None
-        name = (signing or self.app or "").partition("+")[0]
-        if key.algorithm != ED25519 or (name and key.name != name):
+        # A key's name precedes its first "+". None is known if the very first key was lost.
+        expected_name, _, _ = (signing or self.app or "").partition("+")
+        has_other_name = expected_name and key.name != expected_name
+        if key.algorithm != ED25519 or has_other_name:
+            name_hint = f", {expected_name}" if expected_name else ""
             raise Refused(
-                f"khóa {key.name} không phải khóa ứng dụng của sổ này{f', {name}' if name else ''}",
-                field="app",
+                f"khóa {key.name} không phải khóa ứng dụng của sổ này{name_hint}", field="app"
             )
         used_ids = {*self.retired, *(key_id(vkey) for vkey in (self.app, signing) if vkey)}
         if has_signed or key_id(app) in used_ids:
@@ -514,13 +528,24 @@ class Log(State, kind="log", key=("number",), called="nhật ký minh bạch"):
                 return self
 
 
+def _check_doubtful_range(
+    faults: Faults, first: int | None, last: int | None, *, head: int
+) -> None:
+    """Collect errors unless `first <= last <= head`. `last` may be omitted, or both may."""
+    faults.check(first or not last, "phải nêu giờ sai từ sự kiện nào", field="first")
+    start = first or 0
+    starts_in_journal = faults.check(start <= head, f"sổ mới có {head} sự kiện", field="first")
+    if starts_in_journal and last:
+        faults.check(start <= last <= head, f"phải từ số {first or 1} đến số {head}", field="last")
+
+
 def _require_justification(document: DocumentRef | None, reason: str | None) -> DocumentRef:
     """Return the supporting document. Raise Refused if it or the reason is missing."""
     faults = Faults()
-    faults.basis(reason, "phải nêu lý do", field="reason")
-    paper = faults.basis(document, "phải dẫn văn bản quyết định", field="document")
+    faults.require_justification(reason, "phải nêu lý do", field="reason")
+    paper = faults.require_justification(document, "phải dẫn văn bản quyết định", field="document")
     faults.refuse()
     return paper
 
 
-STREAM = Log.stream_id("1")
+LOG_STREAM = Log.stream_id("1")

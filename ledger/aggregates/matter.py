@@ -20,9 +20,9 @@ from ledger.kernel.fields import NEW_CODE, Called, CodeOf
 from ledger.kernel.refusals import Refused, Unjustified, WrongStage
 from ledger.kernel.terms import BodyInWords, Conclusion, Document, Name, OpenedOn, Subject
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, Day, DocumentRef, as_per, viet_day
+from ledger.kernel.values import Code, Day, DocumentRef, citation_suffix, viet_day
 
-DEFERRAL = clause_about("award.defer")
+DEFERRAL_CLAUSE = clause_about("award.defer")
 
 MatterCode = Annotated[
     Code, Called("Mã", "Mã đặt cho vụ việc; viết liền, không dấu.", "VV-2024-01"), NEW_CODE
@@ -40,6 +40,7 @@ class MatterOpened(
 ):
     """An organisation began to investigate a matter about the unit. `name` names its kind."""
 
+    # `Event` explains these: the date field, the key fields, values set, and events depended on.
     happened = "opened_on"
     identity = ("code",)
     sets = ()
@@ -57,7 +58,7 @@ class MatterOpened(
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.body} xem xét vụ việc {self.code} từ {viet_day(self.opened_on)}: đơn vị "
-            f"{self.name}{as_per(self.document)}"
+            f"{self.name}{citation_suffix(self.document)}"
         )
 
 
@@ -89,7 +90,7 @@ class MatterConcluded(
         )
 
 
-class Verified(NamedTuple):
+class MatterStatus(NamedTuple):
     """The current state of a matter under investigation. `violation` is None while it is open."""
 
     kind: str
@@ -107,7 +108,7 @@ class Matters(
 
     review_cause = "CONDUCT_MOVED"
 
-    matters: Mapping[str, Verified] = field(default_factory=dict)
+    matters: Mapping[str, MatterStatus] = field(default_factory=dict)
 
     def open(
         self,
@@ -125,7 +126,7 @@ class Matters(
         Raises Refused if `code` is already in use.
         """
         if code in self.matters:
-            raise Refused(f"mã vụ việc {code} đã được dùng", under=DEFERRAL, field="code")
+            raise Refused(f"mã vụ việc {code} đã được dùng", under=DEFERRAL_CLAUSE, field="code")
         return MatterOpened(
             code=code,
             kind=kind,
@@ -151,12 +152,16 @@ class Matters(
         """
         matter = self.matters.get(code)
         if matter is None:
-            raise Refused(f"không có vụ việc mang mã {code}", under=DEFERRAL, field="matter")
+            raise Refused(f"không có vụ việc mang mã {code}", under=DEFERRAL_CLAUSE, field="matter")
         if matter.violation is not None:
-            raise WrongStage(f"vụ việc {code} đã được kết luận", under=DEFERRAL, field="matter")
+            raise WrongStage(
+                f"vụ việc {code} đã được kết luận", under=DEFERRAL_CLAUSE, field="matter"
+            )
         if document is None:
             raise Unjustified(
-                "kết luận vụ việc phải dẫn văn bản kết luận", under=DEFERRAL, field="document"
+                "kết luận vụ việc phải dẫn văn bản kết luận",
+                under=DEFERRAL_CLAUSE,
+                field="document",
             )
         return MatterConcluded(
             code=code,
@@ -175,7 +180,7 @@ class Matters(
         """
         match recorded.facts:
             case MatterOpened() as e:
-                matter = Verified(e.kind, e.name, e.body, None, (recorded.position,))
+                matter = MatterStatus(e.kind, e.name, e.body, None, (recorded.position,))
             case MatterConcluded(code=code, violation=violation) if code in self.matters:
                 before = self.matters[code]
                 positions = (*before.positions, recorded.position)

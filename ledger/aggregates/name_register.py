@@ -16,7 +16,7 @@ from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document, LegalBasis, Person
 from ledger.kernel.values import DocumentRef
 
-ERASED = "đã xóa theo quy định"
+ERASED_NAME_LABEL = "đã xóa theo quy định"
 """What is shown in place of an erased name."""
 
 
@@ -57,14 +57,15 @@ class NameErased(Event, topic="name-register.name-erased.v1", called="xóa tên 
 class NameRegister(State, kind="name-register", key=("council",), called="sổ tên của Hội đồng {0}"):
     """A council's name register. It has no state: the caller looks up whether a name is stored."""
 
-    def name(self, person: str, *, known: bool, erased: bool) -> PersonNamed:
+    def record_name(self, person: str, *, known: bool, erased: bool) -> PersonNamed:
         """Record that a person's name was stored. `known` means that one was stored before.
 
         Raises Refused if the person's name was `erased` by law.
         """
         if erased:
             raise Refused(
-                f"tên của người mang mã {person} {ERASED}, không ghi lại được", field="person"
+                f"tên của người mang mã {person} {ERASED_NAME_LABEL}, không ghi lại được",
+                field="person",
             )
         return PersonNamed(person=person, again=known)
 
@@ -84,13 +85,13 @@ class NameRegister(State, kind="name-register", key=("council",), called="sổ t
         law, reason or document is missing.
         """
         if erased:
-            raise Refused(f"tên của người mang mã {person} {ERASED}", field="person")
+            raise Refused(f"tên của người mang mã {person} {ERASED_NAME_LABEL}", field="person")
         if not known:
             raise Refused(f"kho tên không có tên của người mang mã {person}", field="person")
         faults = Faults()
         basis = faults.require(law, "xóa tên phải nêu căn cứ pháp luật", field="law")
-        stated_reason = faults.reason(reason, "xóa tên")
-        paper = faults.paper(document, "xóa tên")
+        stated_reason = faults.require_reason(reason, "xóa tên")
+        paper = faults.require_document(document, "xóa tên")
         faults.refuse()
         return NameErased(law=basis, document=paper, person=person, reason=stated_reason)
 

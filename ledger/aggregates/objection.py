@@ -48,7 +48,7 @@ class Objections(State, kind="objection", key=("body",), called="việc bị {0}
         """
         faults = Faults()
         faults.check(entry not in self.entries, "đã phản đối việc này", field="entry")
-        faults.reason(reason, "phản đối")
+        faults.require_reason(reason, "phản đối")
         faults.refuse()
         return EntryObjected(entry=entry, reason=reason)
 
@@ -57,7 +57,7 @@ class Objections(State, kind="objection", key=("body",), called="việc bị {0}
         return replace(self, entries=self.entries | {recorded.facts.entry})
 
 
-def is_objected_with(event: AnyRecorded, entry: AnyRecorded, body: str) -> bool:
+def is_covered_by_objection(event: AnyRecorded, entry: AnyRecorded, body: str) -> bool:
     """Return whether the objection of the organisation `body` to `entry` also covers `event`.
 
     An objection covers every event of the same command. But if `entry` was entered on behalf of

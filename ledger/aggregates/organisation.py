@@ -15,19 +15,19 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated, ClassVar, Self
 
-from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.actors import refuse_city_code
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, NameCorrected, State
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document, FromDay, Name, NameBefore, ToDay
 from ledger.kernel.values import Code, DocumentRef, viet_day
-from ledger.rulebook.binding import Names, in_order
+from ledger.rulebook.binding import NameHistory, require_days_in_order
 from ledger.rulebook.succession import (
     Share,
-    must_be_others,
-    must_be_parts,
-    must_be_there,
+    require_active_successor,
+    require_other_parties,
+    require_partial_shares,
     viet_shares,
 )
 
@@ -119,7 +119,7 @@ class Organisation(State):
     """The topics of the events that set the organisation's name."""
 
     from_day: date | None = None
-    names: Names = field(default_factory=Names)
+    names: NameHistory = field(default_factory=NameHistory)
     to_day: date | None = None
     successors: tuple[str, ...] = ()
 
@@ -149,14 +149,14 @@ class Organisation(State):
             raise self._dissolved_error("code")
         faults = Faults(self.clause)
         with faults.at():
-            in_order(first, to_day, under=self.clause)
+            require_days_in_order(first, to_day, under=self.clause)
         faults.check(
             self.code(1) not in successors and len(set(successors)) == len(successors),
             f"{self.noun} kế thừa phải khác chính {self.noun} này và mỗi {self.noun} chỉ ghi "
             "một lần",
             field="successors",
         )
-        paper = faults.paper(document, f"kết thúc hoạt động của {self.noun}")
+        paper = faults.require_document(document, f"kết thúc hoạt động của {self.noun}")
         faults.refuse()
         return self.dissolved(
             name=self.names.on(to_day),
@@ -169,20 +169,19 @@ class Organisation(State):
     def divide(self, *, to_day: date, shares: Sequence[Share], document: DocumentRef) -> Divided:
         """Transfer named parts to other organisations after `to_day`, while this one continues.
 
-        Raises Refused if the organisation is unknown, if `to_day` is before its first day or is not
-        before its last, or if `shares` does not give a named part to each of some distinct other
-        organisations.
+        Raises Refused if the organisation is unknown, or if `to_day` is before its first day, or on
+        or after its last. Each of `shares` must name a part, and a different other organisation.
         """
         first = self._require_registered()
         if self.to_day is not None and self.to_day <= to_day:
             raise self._dissolved_error("continuing")
         faults = Faults(self.clause)
         with faults.at():
-            in_order(first, to_day, under=self.clause)
+            require_days_in_order(first, to_day, under=self.clause)
         with faults.at():
-            must_be_others(self.code(1), shares, under=self.clause, field="transfers")
+            require_other_parties(self.code(1), shares, under=self.clause, field="transfers")
         with faults.at():
-            must_be_parts(shares, under=self.clause)
+            require_partial_shares(shares, under=self.clause)
         faults.refuse()
         return self.divided(
             name=self.names.on(to_day), to_day=to_day, shares=tuple(shares), document=document
@@ -200,9 +199,9 @@ class Organisation(State):
         faults = Faults(self.clause)
         exists = self.exists(from_day)
         with faults.at():
-            must_be_others(self.code(1), shares, under=self.clause, field="transfers")
+            require_other_parties(self.code(1), shares, under=self.clause, field="transfers")
         with faults.at():
-            must_be_there(
+            require_active_successor(
                 self.names.last, from_day, exists=exists, under=self.clause, field="transfers"
             )
         faults.refuse()
@@ -227,7 +226,7 @@ class Organisation(State):
                 field="code",
             )
         if not citys:
-            must_not_be_the_citys(self.code(1), under=self.clause)
+            refuse_city_code(self.code(1), under=self.clause)
 
     def _require_renamable(self, name: str, from_day: date) -> None:
         """Raise Refused unless the organisation can be renamed to `name` from `from_day`.
@@ -243,7 +242,7 @@ class Organisation(State):
                 field="code",
             )
         named_at = next((r.position for r in reversed(self.past) if r.topic in self.naming), None)
-        self.names.must_move(name, from_day, under=self.clause, named_at=named_at)
+        self.names.check_renaming(name, from_day, under=self.clause, named_at=named_at)
 
     def _require_registered(self) -> date:
         """Return the organisation's first day. Raise Refused if it was never registered."""
@@ -270,9 +269,9 @@ class Organisation(State):
         """Apply one event and return the new state."""
         match recorded.facts:
             case Renamed() as e:
-                return replace(self, names=self.names.borne(e.name, e.from_day))
+                return replace(self, names=self.names.with_name(e.name, e.from_day))
             case NameCorrected() as e:
-                return replace(self, names=self.names.respelt(e.name, e.from_day))
+                return replace(self, names=self.names.with_spelling(e.name, e.from_day))
             case Dissolved() as e:
                 return replace(
                     self, to_day=e.to_day, successors=self._successors_with(e.successors)

@@ -18,7 +18,7 @@ from ledger.kernel.events import ERASABLE, AnyRecorded, Event, State
 from ledger.kernel.fields import Called
 from ledger.kernel.values import Text
 
-CHOSEN = "do người ghi chọn, không đọc từ tệp"
+USER_CHOSEN_SUFFIX = "do người ghi chọn, không đọc từ tệp"
 """The suffix of a ruling that only adds a value which the file lacks."""
 
 
@@ -41,7 +41,7 @@ class ReadingOverruled(Event, topic="overruling.noted.v1", called="sửa cách �
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        if self.rulings and all(says.endswith(CHOSEN) for says in self.rulings):
+        if self.rulings and all(says.endswith(USER_CHOSEN_SUFFIX) for says in self.rulings):
             return "; ".join(self.rulings)
         return "Người gửi tệp đã sửa cách đọc tệp, hoặc thêm điều tệp không có, trước khi ghi"
 

@@ -19,10 +19,10 @@ from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Assumed, Document, FromDay, Name, ToDay, UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, as_per, viet_day
-from ledger.rulebook.binding import Bindings, in_order, viet_days
+from ledger.kernel.values import Code, DocumentRef, citation_suffix, viet_day
+from ledger.rulebook.binding import Bindings, require_days_in_order, viet_days
 
-PARTY_RATING = clause_about("party.condition")
+PARTY_RATING_CLAUSE = clause_about("party.condition")
 
 ManagingBody = Annotated[
     Code,
@@ -36,8 +36,9 @@ Certificate = Annotated[
     DocumentRef,
     Called("Giấy xác nhận", "Văn bản của cấp ủy xác nhận tổ chức đảng bao gồm đơn vị."),
 ]
+# An event's `assumed` lists the fields that no document states, so that the ledger assumed them.
 _UNSTATED = {"from_day": "ngày tổ chức đảng bắt đầu tính cho đơn vị"}
-_ASSUMED = " (sổ tạm lấy)"
+_ASSUMED_NOTE = " (sổ tạm lấy)"
 
 
 class PartyOrganisationRegistered(
@@ -66,7 +67,8 @@ class PartyOrganisationRegistered(
         """Describe the event in plain Vietnamese."""
         return (
             f"Đăng ký tổ chức đảng {self.name} từ ngày {viet_day(self.from_day)}"
-            f"{_ASSUMED if self.assumed else ''}, do {self.managed_by} quản lý, đánh giá, xếp loại"
+            f"{_ASSUMED_NOTE if self.assumed else ''}, do {self.managed_by} "
+            f"quản lý, đánh giá, xếp loại"
         )
 
 
@@ -99,7 +101,7 @@ class UnitCovered(
         paper = f", theo {self.certificate.printed}" if self.certificate else ""
         return (
             f"Tổ chức đảng này {tie} đơn vị {self.unit} "
-            f"{viet_days(self.from_day, self.to_day)}{_ASSUMED if self.assumed else ''}{paper}"
+            f"{viet_days(self.from_day, self.to_day)}{_ASSUMED_NOTE if self.assumed else ''}{paper}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -128,7 +130,7 @@ class UnitCoverageEnded(
         """Describe the event in plain Vietnamese."""
         return (
             f"Tổ chức đảng này không còn bao gồm đơn vị {self.unit} "
-            f"sau ngày {viet_day(self.to_day)}{as_per(self.document)}"
+            f"sau ngày {viet_day(self.to_day)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -167,7 +169,7 @@ class PartyOrganisation(
                     f"mã {self.code(1)} đã là của {self.name}, không dùng lại được",
                     f"The code {self.code(1)} is already taken.",
                 ),
-                under=PARTY_RATING,
+                under=PARTY_RATING_CLAUSE,
                 field="code",
             )
         return PartyOrganisationRegistered(
@@ -192,11 +194,11 @@ class PartyOrganisation(
         organisation and there is no certificate.
         """
         self._require_registered()
-        faults = Faults(PARTY_RATING)
+        faults = Faults(PARTY_RATING_CLAUSE)
         with faults.at():
-            in_order(from_day, to_day, under=PARTY_RATING)
+            require_days_in_order(from_day, to_day, under=PARTY_RATING_CLAUSE)
             self._require_not_covered(unit, from_day, to_day, elsewhere)
-        faults.basis(
+        faults.require_justification(
             own or certificate,
             both(
                 f"đơn vị {unit} không có tổ chức đảng riêng thì phải có văn bản xác nhận "
@@ -225,16 +227,16 @@ class PartyOrganisation(
                     f"đơn vị {unit} đang thuộc tổ chức đảng {elsewhere} trong thời gian này",
                     f"Another party organisation covers {unit} in this period.",
                 ),
-                under=PARTY_RATING,
+                under=PARTY_RATING_CLAUSE,
                 field="unit",
             )
-        if clash := self.coverages.clash(unit, from_day, to_day):
+        if clash := self.coverages.overlapping(unit, from_day, to_day):
             raise Refused(
                 both(
                     f"tổ chức đảng đã bao gồm đơn vị {unit} {clash.days()}",
                     f"This party organisation already covers {unit}.",
                 ),
-                under=PARTY_RATING,
+                under=PARTY_RATING_CLAUSE,
                 field="from_day",
             )
 
@@ -257,7 +259,7 @@ class PartyOrganisation(
                     f"ngày {viet_day(to_day)} tổ chức đảng không đang bao gồm đơn vị {unit}",
                     f"The party organisation does not cover {unit} on {to_day}.",
                 ),
-                under=PARTY_RATING,
+                under=PARTY_RATING_CLAUSE,
                 field="to_day",
             )
         return UnitCoverageEnded(unit=unit, to_day=to_day, document=document, reason=reason)
@@ -269,7 +271,7 @@ class PartyOrganisation(
                     f"chưa có tổ chức đảng mang mã {self.code(1)}",
                     f"There is no party organisation {self.code(1)}.",
                 ),
-                under=PARTY_RATING,
+                under=PARTY_RATING_CLAUSE,
                 field="code",
             )
 
@@ -279,9 +281,11 @@ class PartyOrganisation(
             case PartyOrganisationRegistered() as e:
                 return replace(self, name=e.name, managed_by=e.managed_by, from_day=e.from_day)
             case UnitCovered() as e:
-                return replace(self, coverages=self.coverages.bound(e.unit, e.from_day, e.to_day))
+                return replace(
+                    self, coverages=self.coverages.with_binding(e.unit, e.from_day, e.to_day)
+                )
             case UnitCoverageEnded() as e:
-                return replace(self, coverages=self.coverages.cut(e.unit, e.to_day))
+                return replace(self, coverages=self.coverages.with_end_on(e.unit, e.to_day))
             case NameCorrected() as e if self.name:
                 return replace(self, name=e.name)
             case _:

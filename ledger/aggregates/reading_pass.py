@@ -20,7 +20,7 @@ from ledger.kernel.fields import STATED, Called
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.values import EffectiveDay, OneLine, Sha256, viet_day
 
-LONGEST = timedelta(days=731)
+MAX_PASS_LIFETIME = timedelta(days=731)
 """A pass lasts two years at most, so that a forgotten pass expires by itself."""
 
 PassNumber = Annotated[
@@ -60,7 +60,9 @@ class PassIssued(Event, topic="reading-pass.issued.v1", called="cấp khóa cho 
     until: LastDay
     name: Annotated[OneLine | None, _NAME, ERASABLE, STATED] = None
     acting: _Acting = None
+    # The operator issued it from the command line.
     by_operator: Annotated[Literal[True] | None, Called("Do người vận hành cấp")] = None
+    # The issuer had been chosen without credentials, before signing in was required.
     on_trial: Annotated[Literal[True] | None, Called("Cấp khi chưa phải đăng nhập")] = None
 
     def words(self) -> str:
@@ -95,18 +97,19 @@ class ReadingPasses(
 ):
     """All API keys (passes) ever issued, and the numbers of the revoked keys."""
 
+    # These events cannot be voided; this is the message that refuses it.
     final = "việc cấp, thu hồi khóa không tuyên bố ghi nhầm; hãy thu hồi hoặc cấp khóa khác"
 
     revoked: frozenset[int] = frozenset()
 
     @property
-    def issued(self) -> list[Recorded[PassIssued]]:
+    def issue_events(self) -> list[Recorded[PassIssued]]:
         """Return the `PassIssued` event of every API key, in order, even if expired or revoked."""
         return [recorded for recorded in self.past if isinstance(recorded.facts, PassIssued)]
 
-    def valid(self, today: date) -> Iterator[Recorded[PassIssued]]:
+    def valid_passes(self, today: date) -> Iterator[Recorded[PassIssued]]:
         """Yield the `PassIssued` event of each API key that is neither expired nor revoked."""
-        for recorded in self.issued:
+        for recorded in self.issue_events:
             if recorded.facts.number not in self.revoked and today <= recorded.facts.until:
                 yield recorded
 
@@ -116,26 +119,26 @@ class ReadingPasses(
         Raises Refused if the secret was used before, or `until` is past or over two years away.
         """
         faults = Faults()
-        latest = today + LONGEST
+        latest = today + MAX_PASS_LIFETIME
         faults.check(
             today <= until <= latest,
             f"ngày cuối của khóa phải từ {viet_day(today)} đến {viet_day(latest)}",
             field="until",
         )
         faults.check(
-            all(pass_sha256 != other.facts.pass_sha256 for other in self.issued),
+            all(pass_sha256 != other.facts.pass_sha256 for other in self.issue_events),
             "khóa này đã từng cấp; hãy tạo khóa khác",
             field="pass_sha256",
         )
         faults.refuse()
-        number = len(self.issued) + 1
+        number = len(self.issue_events) + 1
         return PassIssued(number=number, pass_sha256=pass_sha256, until=until, name=name)
 
     def revoke(self, number: int) -> PassRevoked:
         """Revoke an API key. Raises Refused if it does not exist or is already revoked."""
-        if number in self.revoked or number > len(self.issued):
+        if number in self.revoked or number > len(self.issue_events):
             raise Refused(f"khóa số {number} không có hoặc đã thu hồi", field="pass_number")
-        return PassRevoked(number=number, acting=self.issued[number - 1].facts.acting)
+        return PassRevoked(number=number, acting=self.issue_events[number - 1].facts.acting)
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Apply one event and return the new state."""
@@ -144,4 +147,4 @@ class ReadingPasses(
         return self
 
 
-STREAM = ReadingPasses.stream_id("1")
+PASSES_STREAM = ReadingPasses.stream_id("1")

@@ -13,37 +13,37 @@ from ledger.kernel.events import AnyRecorded, Event, State
 from ledger.kernel.refusals import WrongStage
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Document
-from ledger.kernel.values import DocumentRef, as_per
+from ledger.kernel.values import DocumentRef, citation_suffix
 
-AGREED = "report-sharing.agreed.v1"
+SHARING_AGREED_TOPIC = "report-sharing.agreed.v1"
 
 
-class SharingAgreed(Event, topic=AGREED, called="đồng ý gửi số liệu"):
+class SharingAgreed(Event, topic=SHARING_AGREED_TOPIC, called="đồng ý gửi số liệu"):
     """The ledger's reporting tables may be copied to the shared reporting database."""
 
     identity = ()
-    sets = (Sets("sharing", by_paper=False),)
+    sets = (Sets("sharing", is_dated_by_document=False),)
     rests_on = ()
 
     document: Document | None = None
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Đồng ý gửi số liệu của sổ sang kho báo cáo chung{as_per(self.document)}"
+        return f"Đồng ý gửi số liệu của sổ sang kho báo cáo chung{citation_suffix(self.document)}"
 
 
 class SharingWithdrawn(Event, topic="report-sharing.withdrawn.v1", called="thôi gửi số liệu"):
     """Nothing more is copied to the shared reporting database, and what is there is removed."""
 
     identity = ()
-    sets = (Sets("sharing", by_paper=False),)
+    sets = (Sets("sharing", is_dated_by_document=False),)
     rests_on = ()
 
     document: Document | None = None
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Thôi gửi số liệu của sổ sang kho báo cáo chung{as_per(self.document)}"
+        return f"Thôi gửi số liệu của sổ sang kho báo cáo chung{citation_suffix(self.document)}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,6 +52,7 @@ class ReportSharing(
 ):
     """Whether the office consents to sharing its data. `agreed` is None until it has decided."""
 
+    # Its events cannot be voided. This is the refusal, which says to record the opposite event.
     final = "việc đồng ý, thôi gửi số liệu không tuyên bố ghi nhầm; hãy ghi việc ngược lại"
 
     agreed: bool | None = None
@@ -76,4 +77,4 @@ class ReportSharing(
         return replace(self, agreed=isinstance(recorded.facts, SharingAgreed))
 
 
-STREAM = ReportSharing.stream_id("1")
+SHARING_STREAM = ReportSharing.stream_id("1")

@@ -24,8 +24,8 @@ from ledger.kernel.values import (
     EffectiveDay,
     OneLine,
     Position,
-    as_per,
-    fold_marks,
+    citation_suffix,
+    fold_accents,
 )
 
 ResultKind = Literal["AWARD", "GRADE", "PARTY_RATING", "NOTHING"]
@@ -36,7 +36,7 @@ RESULT_KINDS: dict[ResultKind, str] = {
     "NOTHING": "không được khen thưởng",
 }
 name_codes(ResultKind, RESULT_KINDS)
-FROM_PAPERS = "ghi theo văn bản, sổ không theo dõi việc chấm"
+FROM_DOCUMENTS_NOTE = "ghi theo văn bản, sổ không theo dõi việc chấm"
 
 KindOfResult = Annotated[ResultKind, Called("Loại", "Kết quả này thuộc loại nào.", "AWARD")]
 YearOfResult = Annotated[
@@ -61,19 +61,19 @@ _YEAR = re.compile(r"(?:nam (?:hoc )?)?(20[0-9]{2})(?: ?[-–—/] ?(20[0-9]{2})
 
 
 class ResultYear(NamedTuple):
-    """A calendar year, or a school year that begins in September of the year `first`."""
+    """A calendar year, or a school year that begins in September of the year `start_year`."""
 
-    first: int
+    start_year: int
     is_school: bool = False
 
     @classmethod
-    def read(cls, text: str) -> ResultYear:
+    def parse(cls, text: str) -> ResultYear:
         """Parse a calendar or school year. Raises Refused for other text, or for a longer period.
 
-        >>> ResultYear.read("Năm học 2024 – 2025").label, ResultYear.read("2023").ends_on.month
+        >>> ResultYear.parse("Năm học 2024 – 2025").label, ResultYear.parse("2023").ends_on.month
         ('2024-2025', 12)
         """
-        match = _YEAR.fullmatch(" ".join(fold_marks(text).split()))
+        match = _YEAR.fullmatch(" ".join(fold_accents(text).split()))
         if match is None:
             raise Refused("năm phải ghi như 2023, hoặc 2022-2023 nếu là năm học", field="year")
         if match[2] and int(match[2]) != int(match[1]) + 1:
@@ -84,24 +84,25 @@ class ResultYear(NamedTuple):
     @property
     def label(self) -> str:
         """Return the year for display: "2023", or "2022-2023" for a school year."""
-        return f"{self.first}-{self.first + 1}" if self.is_school else str(self.first)
+        return (
+            f"{self.start_year}-{self.start_year + 1}" if self.is_school else str(self.start_year)
+        )
 
     @property
     def starts_on(self) -> date:
         """Return the year's first day: 1 January, or 1 September for a school year."""
-        return date(self.first, 9 if self.is_school else 1, 1)
+        return date(self.start_year, 9 if self.is_school else 1, 1)
 
     @property
     def ends_on(self) -> date:
         """Return the year's last day: 31 December, or 31 August for a school year."""
-        return date(self.first + 1, 8, 31) if self.is_school else date(self.first, 12, 31)
+        return date(self.start_year + 1, 8, 31) if self.is_school else date(self.start_year, 12, 31)
 
 
-def same_name(first: str | None, second: str | None) -> bool:
+def is_same_result_name(first: str | None, second: str | None) -> bool:
     """Return whether two names of results are equal, ignoring diacritics, case and punctuation."""
-    return re.findall(r"\w+", fold_marks(first or "")) == re.findall(
-        r"\w+", fold_marks(second or "")
-    )
+    first_words = re.findall(r"\w+", fold_accents(first or ""))
+    return first_words == re.findall(r"\w+", fold_accents(second or ""))
 
 
 class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tích theo văn bản"):
@@ -127,7 +128,7 @@ class ResultRecorded(Event, topic="results.recorded.v1", called="ghi thành tíc
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         name = f" «{self.name}»" if self.name else ""
-        paper = as_per(self.document)
+        paper = citation_suffix(self.document)
         return f"Thành tích năm {self.year} của {self.unit}: {RESULT_KINDS[self.kind]}{name}{paper}"
 
     def concerns(self) -> tuple[str, ...]:
@@ -159,7 +160,7 @@ class ResultCancelled(Event, topic="results.cancelled.v1", called="hủy thành 
         return (self.unit,)
 
 
-class KeptResult(NamedTuple):
+class ResultEntry(NamedTuple):
     """A recorded result, with the journal positions of its event and of any cancellation."""
 
     facts: ResultRecorded
@@ -171,17 +172,18 @@ class KeptResult(NamedTuple):
 class UnitResults(State, kind="results", key=("unit",), called="thành tích các năm của {0}"):
     """A unit's awards and ratings copied from source documents, in recording order."""
 
-    kept: tuple[KeptResult, ...] = ()
+    kept: tuple[ResultEntry, ...] = ()
 
     def _valid_results(self, year: ResultYear, kind: ResultKind) -> list[ResultRecorded]:
         """Return a year's results of one kind that are not cancelled."""
         valid = (entry.facts for entry in self.kept if not entry.cancelled)
         return [facts for facts in valid if (facts.year, facts.kind) == (year.label, kind)]
 
-    def has(self, year: ResultYear, kind: ResultKind, name: str | None) -> bool:
+    def has_result(self, year: ResultYear, kind: ResultKind, name: str | None) -> bool:
         """Return whether the unit already has an uncancelled result of this year, kind and name."""
+        results = self._valid_results(year, kind)
         return any(
-            kind == "NOTHING" or same_name(e.name, name) for e in self._valid_results(year, kind)
+            kind == "NOTHING" or is_same_result_name(result.name, name) for result in results
         )
 
     def record(
@@ -208,10 +210,11 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
             faults.check(not awards, f"năm {year.label} đơn vị đã có khen thưởng", field="kind")
         else:
             faults.require(name, "phải ghi kết quả", field="name")
-            faults.paper(document, "ghi thành tích")
-        for other in self._valid_results(year, kind) if kind in {"GRADE", "PARTY_RATING"} else ():
-            says = f"năm {year.label} đã có {RESULT_KINDS[kind]} «{other.name}»"
-            faults.add(Refused(says, field="name"))
+            faults.require_document(document, "ghi thành tích")
+        if kind in {"GRADE", "PARTY_RATING"}:
+            for other in self._valid_results(year, kind):
+                says = f"năm {year.label} đã có {RESULT_KINDS[kind]} «{other.name}»"
+                faults.add(Refused(says, field="name"))
         faults.check(
             not (document and document.date) or document.date >= year.starts_on,
             f"văn bản đề ngày trước năm {year.label}",
@@ -241,7 +244,7 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
             raise Refused(f"sự kiện số {result} không ghi thành tích nào", field="result")
         faults = Faults()
         faults.check(not target.cancelled, "thành tích này đã bị hủy", field="result")
-        paper = faults.paper(document, "hủy thành tích")
+        paper = faults.require_document(document, "hủy thành tích")
         faults.refuse()
         return ResultCancelled(
             result=result,
@@ -256,7 +259,7 @@ class UnitResults(State, kind="results", key=("unit",), called="thành tích cá
         """Apply one event and return the new state."""
         match recorded.facts:
             case ResultRecorded() as e:
-                return replace(self, kept=(*self.kept, KeptResult(e, recorded.position)))
+                return replace(self, kept=(*self.kept, ResultEntry(e, recorded.position)))
             case ResultCancelled(result=result):
                 position = recorded.position
                 entries = (

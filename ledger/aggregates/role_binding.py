@@ -19,12 +19,12 @@ from ledger.kernel.fields import Called, CodeOf, NeverChosen
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.terms import Document, FromDay, ToDay
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, DocumentRef, as_per, viet_day
-from ledger.rulebook.binding import Bindings, in_order, viet_days
+from ledger.kernel.values import Code, DocumentRef, citation_suffix, viet_day
+from ledger.rulebook.binding import Bindings, require_days_in_order, viet_days
 
-LEADERSHIP = clause_about("cluster.leadership")
-LEADS = frozenset({Role.HEAD, Role.DEPUTY})
-ALSO_OF_UNITS = frozenset(
+LEADERSHIP_CLAUSE = clause_about("cluster.leadership")
+LEADER_ROLES = frozenset({Role.HEAD, Role.DEPUTY})
+OFFICE_ROLES_OPEN_TO_UNITS = frozenset(
     {Role.STANDING_BODY, Role.OFFICE, Role.FINANCE, Role.INSPECTORATE, Role.SCORER}
 )
 """Roles of offices that may themselves be scored, such as the Văn phòng: a unit can hold them."""
@@ -37,11 +37,11 @@ BodyOfRole = Annotated[
 RoleOfPerson = Annotated[
     Role,
     Called("Vai trò", "Vai trò của người đó tại đây.", "STANDING_BODY"),
-    NeverChosen(*LEADS),
+    NeverChosen(*LEADER_ROLES),
 ]
 
 
-class Held(NamedTuple):
+class HeldRole(NamedTuple):
     """A role, and the code of the organisation or unit (`body`) in which it is held."""
 
     body: str
@@ -68,7 +68,7 @@ class RoleGranted(Event, topic="role.granted.v1", called="giao vai trò"):
         """Describe the event in plain Vietnamese."""
         return (
             f"Giao vai trò {self.role.viet} của {self.body} "
-            f"{viet_days(self.from_day, self.to_day)}{as_per(self.document)}"
+            f"{viet_days(self.from_day, self.to_day)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -92,9 +92,9 @@ class RoleEnded(Event, topic="role.ended.v1", called="thôi vai trò"):
     reason: StatedText = None
     at_once: Annotated[Literal[True] | None, Called("Kết thúc ngay")] = None
 
-    def asked(self) -> dict[str, Any]:
-        """Reconstruct the command's arguments. An ending at once named no last day."""
-        return super().asked() | ({"to_day": None} if self.at_once else {})
+    def command_arguments(self) -> dict[str, Any]:
+        """Reconstruct the command's arguments, with None for `to_day` if it ended `at_once`."""
+        return super().command_arguments() | ({"to_day": None} if self.at_once else {})
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
@@ -121,23 +121,26 @@ class AdministratorAppointed(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Chủ cơ sở dữ liệu chỉ định người quản trị của {self.body}{as_per(self.document)}"
+        return (
+            f"Chủ cơ sở dữ liệu chỉ định người quản trị của {self.body}"
+            f"{citation_suffix(self.document)}"
+        )
 
 
 @dataclass(frozen=True, kw_only=True)
 class RoleBinding(State, kind="role", key=("person",), called="phân quyền của người mang mã {0}"):
     """One person's roles by date."""
 
-    bindings: Bindings[Held] = field(default_factory=Bindings)
-    ended_at_once: frozenset[Held] = frozenset()
+    bindings: Bindings[HeldRole] = field(default_factory=Bindings)
+    ended_at_once: frozenset[HeldRole] = frozenset()
 
-    def held(self, on: date) -> tuple[Held, ...]:
+    def roles_on(self, on: date) -> tuple[HeldRole, ...]:
         """Return the person's (organisation, role) pairs on a date, in the order of recording."""
         return self.bindings.on(on)
 
     def holds(self, body: str, role: Role, on: date) -> bool:
         """Return whether the person held `role` in the organisation `body` on a date."""
-        return Held(body, role) in self.held(on)
+        return HeldRole(body, role) in self.roles_on(on)
 
     def grant(
         self,
@@ -155,7 +158,7 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
         """
         faults = Faults()
         faults.check(
-            role not in LEADS,
+            role not in LEADER_ROLES,
             both(
                 "vai trò cụm, khối trưởng và cụm, khối phó không cấp riêng cho người: "
                 "vai trò đó theo phân công của cụm, khối cho đơn vị; "
@@ -163,12 +166,12 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
                 f"HEAD and DEPUTY are not granted to persons. Grant MEMBER of {body}: a unit's "
                 "members act as HEAD or DEPUTY while the unit holds that office in its cluster.",
             ),
-            under=LEADERSHIP,
+            under=LEADERSHIP_CLAUSE,
             field="role",
         )
         with faults.at():
-            in_order(from_day, to_day, under=None)
-        if clash := self.bindings.clash(Held(body, role), from_day, to_day):
+            require_days_in_order(from_day, to_day, under=None)
+        if clash := self.bindings.overlapping(HeldRole(body, role), from_day, to_day):
             says = both(
                 f"người này đã có vai trò {role.viet} của {body} {clash.days()}",
                 f"This person already has the role {role.value} of {body} on some of these days.",
@@ -190,10 +193,12 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
     ) -> RoleEnded:
         """End the person's role in an organisation after `to_day`, or `at_once` on that day.
 
-        Raises Refused if the person does not hold the role on that date, or it already ends then.
+        Raises Refused if the person does not hold the role on that date or, unless `at_once`, if
+        it already ends then.
         """
-        post = Held(body, role)
-        if not (post in self.held(to_day) if at_once else self.bindings.running(post, to_day)):
+        post = HeldRole(body, role)
+        can_end = post in self.roles_on(to_day) if at_once else self.bindings.running(post, to_day)
+        if not can_end:
             says = both(
                 f"ngày {viet_day(to_day)} người này không đang giữ vai trò {role.viet} của {body}",
                 f"On {to_day} this person has no role {role.value} of {body} that could be ended.",
@@ -208,14 +213,16 @@ class RoleBinding(State, kind="role", key=("person",), called="phân quyền c�
         """Apply one event and return the new state."""
         match recorded.facts:
             case RoleGranted() as e:
-                post = Held(e.body, e.role)
-                return replace(self, bindings=self.bindings.bound(post, e.from_day, e.to_day))
+                post = HeldRole(e.body, e.role)
+                return replace(
+                    self, bindings=self.bindings.with_binding(post, e.from_day, e.to_day)
+                )
             case RoleEnded(at_once=True) as e:
-                post = Held(e.body, e.role)
-                bindings = self.bindings.cut_before(post, e.to_day)
+                post = HeldRole(e.body, e.role)
+                bindings = self.bindings.with_end_before(post, e.to_day)
                 return replace(self, bindings=bindings, ended_at_once=self.ended_at_once | {post})
             case RoleEnded() as e:
-                post = Held(e.body, e.role)
-                return replace(self, bindings=self.bindings.cut(post, e.to_day))
+                post = HeldRole(e.body, e.role)
+                return replace(self, bindings=self.bindings.with_end_on(post, e.to_day))
             case _:
                 return self

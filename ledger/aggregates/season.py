@@ -33,12 +33,20 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, Day, DocumentRef, EffectiveDay, Text, as_per, viet_day
-from ledger.rulebook.binding import in_order, viet_days, years_later
-from ledger.rulebook.validity import Ended, replacement
+from ledger.kernel.values import (
+    Code,
+    Day,
+    DocumentRef,
+    EffectiveDay,
+    Text,
+    citation_suffix,
+    viet_day,
+)
+from ledger.rulebook.binding import require_days_in_order, viet_days, years_later
+from ledger.rulebook.validity import RegulationEnd, describe_replacement
 
-AGGREGATING = clause_about("council.results")
-LONGEST_YEARS = 2
+RESULTS_REPORT_CLAUSE = clause_about("council.results")
+MAX_SEASON_YEARS = 2
 """The maximum length of a season in years. A longer season must be a typo."""
 
 SeasonKind = Literal["CALENDAR", "SCHOOL"]
@@ -118,7 +126,8 @@ class RegulationAdopted(
         return (
             f"Áp dụng {_name_regulation(self.regulation, self.title)} "
             f"từ ngày {viet_day(self.from_day)}"
-            f"{as_per(self.document)} (mã kiểm SHA-256 {self.digest[:12]}…){self._expiry_warning()}"
+            f"{citation_suffix(self.document)} "
+            f"(mã kiểm SHA-256 {self.digest[:12]}…){self._expiry_warning()}"
         )
 
     def _expiry_warning(self) -> str:
@@ -126,7 +135,7 @@ class RegulationAdopted(
         if self.served_until is None:
             return ""
         until = self.served_until
-        now = "; đã có bản thay thế" if self.title else f"; {replacement(self.instead)}"
+        now = "; đã có bản thay thế" if self.title else f"; {describe_replacement(self.instead)}"
         return (
             f". LƯU Ý: quy định này chỉ áp dụng đến hết ngày {viet_day(until)}"
             f"{now if self.instead else ''}"
@@ -146,7 +155,7 @@ class SeasonClosed(Event, topic="season.closed.v1", called="kết thúc năm thi
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
-        return f"Kết thúc năm thi đua{as_per(self.document)}"
+        return f"Kết thúc năm thi đua{citation_suffix(self.document)}"
 
 
 class ResultsAggregated(
@@ -180,7 +189,7 @@ class ResultsAggregated(
         return self.units
 
 
-class Adopted(NamedTuple):
+class AdoptedRegulation(NamedTuple):
     """A regulation and the date from which it applies to the season."""
 
     from_day: date
@@ -198,23 +207,23 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
     starts_on: date | None = None
     ends_on: date | None = None
     council: str = ""
-    regulations: tuple[Adopted, ...] = ()
+    regulations: tuple[AdoptedRegulation, ...] = ()
     closed: bool = False
 
-    def regulation(self, on: date) -> Adopted | None:
+    def regulation(self, on: date) -> AdoptedRegulation | None:
         """Return the regulation in force on a date, or None if the season has adopted none.
 
         For a date before any regulation applies, return the earliest regulation.
         """
         in_effect = [r for r in self.regulations if r.from_day <= on]
-        return next(iter(reversed(in_effect)), next(iter(self.regulations), None))
+        return in_effect[-1] if in_effect else next(iter(self.regulations), None)
 
-    def outside(self, on: date) -> str:
+    def describe_date_outside(self, on: date) -> str:
         """Say in Vietnamese that a date lies outside the season, and which days the season has."""
-        days = (viet_day(self.within(end)) for end in (date.min, date.max))
+        days = (viet_day(self.clamp_date(end)) for end in (date.min, date.max))
         return f"ngày {viet_day(on)}, ngoài năm thi đua (từ {' đến '.join(days)})"
 
-    def within(self, on: date) -> date:
+    def clamp_date(self, on: date) -> date:
         """Clamp a date to the season's date range. If the season was never opened, return `on`."""
         if self.starts_on is None or self.ends_on is None:
             return on
@@ -238,9 +247,9 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
             field="season",
         )
         with faults.at():
-            in_order(starts_on, ends_on, under=None, field="ends_on")
+            require_days_in_order(starts_on, ends_on, under=None, field="ends_on")
         faults.check(
-            ends_on < years_later(starts_on, LONGEST_YEARS),
+            ends_on < years_later(starts_on, MAX_SEASON_YEARS),
             both(
                 f"năm thi đua {viet_days(starts_on, ends_on)} dài quá hai năm",
                 "A season cannot last longer than two years.",
@@ -260,7 +269,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         from_day: date,
         document: DocumentRef | None = None,
         valid_from: date | None = None,
-        ended: Ended | None = None,
+        ended: RegulationEnd | None = None,
         title: str | None = None,
     ) -> RegulationAdopted:
         """Adopt a regulation for the season, effective from `from_day`.
@@ -329,8 +338,8 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
         This is allowed even after the season has closed. Raises Refused if no document or no
         cluster is given.
         """
-        faults = Faults(AGGREGATING)
-        paper = faults.basis(
+        faults = Faults(RESULTS_REPORT_CLAUSE)
+        paper = faults.require_justification(
             document, "báo cáo tổng hợp phải dẫn văn bản báo cáo", field="document"
         )
         faults.check(clusters, "phải nêu cụm, khối được tổng hợp", field="clusters")
@@ -374,7 +383,7 @@ class Season(State, kind="season", key=("season",), called="năm thi đua {0}"):
                     council=e.council,
                 )
             case RegulationAdopted() as e:
-                adoption = Adopted(e.from_day, e.regulation, e.digest, e.title)
+                adoption = AdoptedRegulation(e.from_day, e.regulation, e.digest, e.title)
                 return replace(self, regulations=tuple(sorted((*self.regulations, adoption))))
             case SeasonClosed():
                 return replace(self, closed=True)

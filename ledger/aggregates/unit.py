@@ -29,7 +29,7 @@ from ledger.kernel.terms import Document, FromDay, Name
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, Text, Value, viet_day
 
-MEMBERS = clause_about("cluster.members")
+MEMBERSHIP_CLAUSE = clause_about("cluster.members")
 
 
 class UnitKind(StrEnum):
@@ -46,10 +46,10 @@ class UnitKind(StrEnum):
     @property
     def viet(self) -> str:
         """Return the Vietnamese name of this kind of unit."""
-        return _VIET[self]
+        return _KIND_NAMES[self]
 
 
-_VIET = {
+_KIND_NAMES = {
     UnitKind.WARD: "UBND phường, xã",
     UnitKind.OFFICE: "phòng, ban chuyên môn",
     UnitKind.PUBLIC_SERVICE: "đơn vị sự nghiệp",
@@ -58,7 +58,7 @@ _VIET = {
     UnitKind.SCHOOL: "trường học",
     UnitKind.OTHER: "đơn vị khác",
 }
-name_codes(UnitKind, _VIET)
+name_codes(UnitKind, _KIND_NAMES)
 
 KindOfUnit = Annotated[UnitKind, Called("Loại", "Loại đơn vị.", "WARD")]
 
@@ -184,7 +184,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
     """The state of a unit: its kind, its government identifier and its names over time."""
 
     noun = "đơn vị"
-    clause = MEMBERS
+    clause = MEMBERSHIP_CLAUSE
     dissolved = UnitDissolved
     divided = UnitDivided
     inherited = UnitInherited
@@ -217,7 +217,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
             raise Refused(
                 f"sổ cái đã có đơn vị {self.names.last} từ "
                 f"ngày {viet_day(self._require_registered())}",
-                under=MEMBERS,
+                under=MEMBERSHIP_CLAUSE,
                 field="from_day",
             )
         return UnitRegistered(name=name, kind=self.kind or UnitKind.OTHER, from_day=from_day)
@@ -227,10 +227,10 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
 
         Raises Refused if no document is cited, or if the unit is unregistered or dissolved.
         """
-        faults = Faults(MEMBERS)
+        faults = Faults(MEMBERSHIP_CLAUSE)
         with faults.at():
             self._require_renamable(name, from_day)
-        paper = faults.paper(document, "đổi tên đơn vị")
+        paper = faults.require_document(document, "đổi tên đơn vị")
         faults.refuse()
         return UnitRenamed(before=self.names.last, name=name, from_day=from_day, document=paper)
 
@@ -242,7 +242,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
                 f"đơn vị {successor} không phải là đơn vị kế thừa của {self.code(1)}; "
                 f"đơn vị kế thừa đã ghi nhận: {successors}; "
                 "ghi nhận việc sáp nhập, chia tách trước",
-                under=MEMBERS,
+                under=MEMBERSHIP_CLAUSE,
                 field="successor",
             )
 
@@ -250,7 +250,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
         """Apply one event and return the unit's new state."""
         match recorded.facts:
             case UnitRegistered() as e if self.from_day and e.from_day < self.from_day:
-                names = self.names.borne_before(e.name, e.from_day)
+                names = self.names.with_original_name(e.name, e.from_day)
                 return replace(self, from_day=e.from_day, names=names)
             case UnitRegistered() as e:
                 return replace(
@@ -258,7 +258,7 @@ class Unit(Organisation, kind="unit", key=("unit",), called="đơn vị {0}"):
                     kind=e.kind,
                     organisation=e.organisation,
                     from_day=e.from_day,
-                    names=self.names.borne_before(e.name, e.from_day),
+                    names=self.names.with_original_name(e.name, e.from_day),
                 )
             case _:
                 return Organisation.after(self, recorded)

@@ -19,11 +19,11 @@ from ledger.cli.console import complain, refusal_lines
 from ledger.cli.language import answers_in_english, expect_known_language, is_english
 from ledger.cli.usage import usage_error
 from ledger.kernel.bilingual import both, english_of, join_messages, prefer_english
-from ledger.kernel.chosen_language import message_of, speaking
+from ledger.kernel.chosen_language import message_of, using_language
 from ledger.kernel.json_input import fault_of, field_name
 from ledger.kernel.patterns import TooSlow
 from ledger.kernel.refusals import LedgerError, RecordedLater
-from ledger.kernel.system_errors import given_back, in_words
+from ledger.kernel.system_errors import chown_advice, describe_os_error
 
 __all__ = ["main"]
 
@@ -59,7 +59,7 @@ def _environment_kept() -> Iterator[None]:
 @_environment_kept()
 def main() -> None:
     """Run the command line, and turn expected errors into messages and an exit status."""
-    with speaking(english=answers_in_english()):
+    with using_language(english=answers_in_english()):
         _run_and_report()
 
 
@@ -68,7 +68,7 @@ def _run_and_report() -> None:
         _run()
     except LedgerError as answer:
         if isinstance(answer, RecordedLater) and any(w.startswith("--as-of") for w in sys.argv):
-            answer.point_to("--valid-on")
+            answer.suggest_option("--valid-on")
         for says in refusal_lines(answer):
             complain(says)
         sys.exit(1)
@@ -106,7 +106,7 @@ def _why_not_run(error: Exception) -> str | None:
     from ledger.journal.writers import Busy  # noqa: PLC0415
     from ledger.ledger import DATABASE_AWAY  # noqa: PLC0415
     from ledger.operations.bootstrap import CannotRun, KeyUnusable  # noqa: PLC0415
-    from ledger.proofs.merkle.reading import MerkleError  # noqa: PLC0415
+    from ledger.proofs.merkle.strict_parsing import MerkleError  # noqa: PLC0415
     from ledger.proofs.signing.promises import PromisesBroken  # noqa: PLC0415
 
     self_explaining = (
@@ -132,11 +132,11 @@ def _remedy(error: OSError) -> str:
     with suppress(ValidationError):
         from ledger.settings import Settings  # noqa: PLC0415 — slow to load; `check` needs none
 
-        return given_back(error, Settings().data)
+        return chown_advice(error, Settings().data)
     return ""
 
 
 def _with_notes(error: BaseException, language: Callable[[str], str] = str) -> str:
     """Return an exception's message followed by its notes, which a writing command may add."""
-    says = in_words(error) if isinstance(error, OSError) else str(error).strip()
+    says = describe_os_error(error) if isinstance(error, OSError) else str(error).strip()
     return ". ".join([says, *map(language, getattr(error, "__notes__", ()))])

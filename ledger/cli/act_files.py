@@ -14,21 +14,21 @@ import typer
 from pydantic import BaseModel, ConfigDict, Field
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.typed_fields import path_from
+from ledger.acts.cli_options import path_parameters_from
 from ledger.cli.console import text_of
-from ledger.cli.writing import paper_file, submit, with_files
+from ledger.cli.writing import attach_files, read_attachment, submit
 from ledger.desk.drafts.paper_files import SentFile
 from ledger.importing.documents import proposals
-from ledger.importing.documents.recognising import FileGlance
+from ledger.importing.documents.recognising import FileSummary
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import voided
 from ledger.kernel.json_input import FaultyInput, parse_strictly
 from ledger.kernel.refusals import Invalid, KeyReused, Refused
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.ledger import Ledger
 
-TURN = FileGlance(kind=proposals.BALLOT).turn
+ACTS_FILE_SORT_KEY = FileSummary(kind=proposals.BALLOT).recording_order
 """This file's sort key in a run: after files of scores and ratings, before those on awards."""
 
 
@@ -54,9 +54,10 @@ class ActEntry(NamedTuple):
     def record(self, ledger: Ledger, by: Actor, *, dry: bool) -> Receipt:
         """Execute the command, or return its earlier receipt if its key was used before.
 
-        Raises KeyReused if the key was used for different content.
+        Raises KeyReused if the key was used for different content. If part of that content was
+        erased, it cannot be compared, so the earlier receipt is returned with a notice.
         """
-        first = ledger.journal.of_command(by.person, self.key)
+        first = ledger.journal.events_of_command(by.person, self.key)
         try:
             receipt = submit(
                 ledger,
@@ -71,7 +72,7 @@ class ActEntry(NamedTuple):
         except Refused:
             if not first:
                 raise
-            if any(event.erased for event in ledger.journal.chosen([e.position for e in first])):
+            if any(event.erased for event in ledger.journal.events_at([e.position for e in first])):
                 says = f"lần ghi «{self.key}» có phần đã xóa theo luật, nên sổ không so với tệp"
                 return Receipt(first, again=True, notices=(says,))
             raise KeyReused(
@@ -115,11 +116,11 @@ def _entry(table: object, folder: Path, keys: set[str]) -> ActEntry:
         raise typer.BadParameter(f"key «{entry.key}» đã dùng cho một việc ở trên")
     if entry.where.keys() != {*action.parameters}:
         raise typer.BadParameter(f"«in» phải có đúng: {', '.join(action.parameters) or 'không gì'}")
-    if missing := [name for name in entry.attach.values() if not is_there(folder / name)]:
+    if missing := [name for name in entry.attach.values() if not path_exists(folder / name)]:
         raise typer.BadParameter(f"không có tệp {', '.join(missing)}")
-    papers = [paper_file(folder / name, field) for field, name in entry.attach.items()]
-    body = with_files(parse_strictly(action.body, json.dumps(entry.body)), papers)
-    path = path_from(action, ((name, str(code)) for name, code in entry.where.items()))
+    papers = [read_attachment(folder / name, field) for field, name in entry.attach.items()]
+    body = attach_files(parse_strictly(action.body, json.dumps(entry.body)), papers)
+    path = path_parameters_from(action, ((name, str(code)) for name, code in entry.where.items()))
     return ActEntry(entry.key, entry.act, path, body, papers)
 
 

@@ -18,7 +18,7 @@ _COMMENT = """\
 # Translate the meaning, with the words of docs/programmer/vocabulary.md."""
 
 
-class _Undated(Catalog):
+class _UndatedCatalog(Catalog):
     """A catalogue without date or Babel version in its header, so that output is reproducible."""
 
     mime_headers = (("Language", "en"), ("Content-Type", "text/plain; charset=utf-8"))  # type: ignore[assignment]
@@ -28,7 +28,9 @@ def templates(root: Path) -> Iterator[str]:
     """Yield the literal first argument of each call of `phrase` or `tr` in a clone's source."""
     for file in (root / "ledger").rglob("*.py"):
         source = file.read_text("utf-8")
-        for node in ast.walk(ast.parse(source)) if _CALL.search(source) else ():
+        if not _CALL.search(source):
+            continue
+        for node in ast.walk(ast.parse(source)):
             match node:
                 case ast.Call(ast.Name("phrase" | "tr"), [argument]):
                     yield from _literals(argument)
@@ -50,28 +52,27 @@ class Catalogue:
     def __init__(self, root: Path) -> None:
         with (root / SOURCE).open("rb") as source:
             messages = read_po(source, abort_invalid=True)
-        self._known = {str(message.id): str(message.string) for message in messages}
-        self._asked: set[str] = set()
+        self._translations = {str(message.id): str(message.string) for message in messages}
+        self._used_texts: set[str] = set()
 
     def translate(self, text: str) -> str:
         """Return a text in English, or unchanged while it has no translation."""
-        self._asked.add(text)
-        return self._known.get(text) or text
+        self._used_texts.add(text)
+        return self._translations.get(text) or text
 
     def missing(self) -> list[str]:
         """Return the looked-up texts whose translation is absent or has other placeholders."""
-        return sorted(
-            text
-            for text in self._asked
-            if not (translation := self._known.get(text))
-            or {*_FIELD.findall(translation)} != {*_FIELD.findall(text)}
-        )
+        return sorted(text for text in self._used_texts if not self._is_translated(text))
+
+    def _is_translated(self, text: str) -> bool:
+        translation = self._translations.get(text, "")
+        return bool(translation) and {*_FIELD.findall(translation)} == {*_FIELD.findall(text)}
 
     def files(self) -> dict[str, bytes]:
         """Return both files by path, with an entry for each text that was asked for."""
-        messages = _Undated(header_comment=_COMMENT, fuzzy=False)
-        for text in sorted(self._asked):
-            messages.add(text, self._known.get(text, ""))
+        messages = _UndatedCatalog(header_comment=_COMMENT, fuzzy=False)
+        for text in sorted(self._used_texts):
+            messages.add(text, self._translations.get(text, ""))
         source, binary = BytesIO(), BytesIO()
         write_po(source, messages, width=0)
         write_mo(binary, messages)

@@ -12,7 +12,7 @@ from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.terms import Conflict
-from ledger.rulebook import complaints, eligibility, regulation, sessions
+from ledger.rulebook import complaints, eligibility, meeting_requirements, regulation
 
 _TABLES: dict[str, tuple[object, ...]] = {
     "Roles": (Role,),
@@ -35,8 +35,8 @@ _TABLES: dict[str, tuple[object, ...]] = {
     "Conflicts of interest": (Conflict,),
     "Documents of a cluster": (year.Adoptable, year.OpinionOn),
     "Models, recipients and periods of reports": (year.ModelKind, year.Recipient, year.Period),
-    "Delegates": (sessions.Part,),
-    "Agenda items": (sessions.AgendaItem,),
+    "Delegates": (meeting_requirements.DelegateKind,),
+    "Agenda items": (meeting_requirements.AgendaItem,),
 }
 
 _INTRODUCTION = """\

@@ -14,14 +14,14 @@ from ledger.english.faults import in_english
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, english_of, join_messages
 from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated
-from ledger.kernel.json_input import WHOLE, FaultyInput, InputFault, parse_strictly
+from ledger.kernel.json_input import WHOLE_OBJECT, FaultyInput, InputFault, parse_strictly
 from ledger.kernel.refusals import LedgerError
-from ledger.kernel.system_errors import account_name, why
+from ledger.kernel.system_errors import account_name, os_error_reason
 from ledger.kernel.terminal import escape_controls
 from ledger.log.alarm import CannotRun
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 
-UNKNOWN = both(
+UNKNOWN_OUTCOME_NOTE = both(
     "Lệnh ghi có thể đã ghi trọn, hoặc chưa ghi gì: chạy lại với cùng --key thì không ghi hai lần; "
     "không có --key thì xem «thidua events» trước khi chạy lại",
     "Either everything or nothing was recorded. Look at «thidua events» before you try again; "
@@ -57,7 +57,10 @@ def content_of(file: Path, most: int = -1) -> bytes:
             return source.read(most)
     except OSError as error:
         complain(
-            both(f"không đọc được {file}: {why(error)}", f"Cannot read {file}: {error.strerror}")
+            both(
+                f"không đọc được {file}: {os_error_reason(error)}",
+                f"Cannot read {file}: {error.strerror}",
+            )
         )
         raise typer.Exit(2) from None
 
@@ -73,9 +76,9 @@ def exit_on_faults() -> Iterator[None]:
 
 
 def say_faults(faulty: FaultyInput, *, as_options: bool = False) -> None:
-    """Print every error in an input to standard error, with its line or else with its option."""
+    """Print an input's errors to standard error, by line, or by option if `as_options`."""
     for fault in faulty.faults:
-        field = "" if fault.field == WHOLE else f", field {fault.field}"
+        field = "" if fault.field == WHOLE_OBJECT else f", field {fault.field}"
         place = both(str(fault).removesuffix(fault.says), f"line {fault.line}{field}: ")
         option = f"--{fault.field.replace('_', '-')}: " if field else ""
         say(
@@ -93,7 +96,7 @@ def text_of(file: Path) -> str:
         except UnicodeDecodeError as error:
             line = content.count(b"\n", 0, error.start) + 1
             says = both("không phải chữ mã hóa UTF-8", "This is not UTF-8 text.")
-            raise FaultyInput((InputFault(line, WHOLE, says),)) from None
+            raise FaultyInput((InputFault(line, WHOLE_OBJECT, says),)) from None
 
 
 def model_in_file[M: BaseModel](model: type[M], file: Path) -> M:
@@ -116,7 +119,8 @@ def refusal_lines(answer: LedgerError) -> Iterator[str]:
             says += _clause(error.under, answer.rules or regulation(answer.regulation or DEFAULT))
         if is_english():
             field = ".".join(map(str, error.path)) if shows_field or error.line else ""
-            yield f"{field and f'{field}: '}{in_english(error)}"
+            prefix = f"{field}: " if field else ""
+            yield f"{prefix}{in_english(error)}"
             if not english_of(error.says):
                 yield f"  (in Vietnamese) {error.says}"
         else:
@@ -127,7 +131,7 @@ def refusal_lines(answer: LedgerError) -> Iterator[str]:
 def _clause(clause: str, rules: Regulation) -> str:
     """Return a clause's citation in brackets, naming the regulation unless it is the default."""
     if not rules.is_shipped:
-        return f" ({rules.cited(clause)})"
+        return f" ({rules.citation(clause)})"
     if rules.id == DEFAULT:
         return f" ({clause})"
     silent = all(c.id != clause for c in rules.clauses)

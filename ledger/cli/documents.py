@@ -1,4 +1,7 @@
-"""Commands that write papers of a season to files: drafts, as the pages offer them."""
+"""CLI commands that write drafts of a season's official documents ("papers") to files.
+
+`--act` and `--as` dry-run the command that will cite the document, so the draft shows its events.
+"""
 
 from pathlib import Path
 from typing import Annotated
@@ -6,7 +9,16 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import say, say_faults, text_of
-from ledger.cli.opening import AsOf, Cluster, Season, ValidOn, actor, day, moment, reading_ledger
+from ledger.cli.opening import (
+    AsOf,
+    Cluster,
+    Season,
+    ValidOn,
+    option_date,
+    parse_actor,
+    parse_as_of,
+    reading_ledger,
+)
 from ledger.cli.output_files import Out, Replace, write_files
 from ledger.exports.documents.kinds import PaperKind
 from ledger.kernel.bilingual import both
@@ -45,35 +57,41 @@ def paper_command(  # noqa: PLR0913, PLR0917 — each is a parameter of the comm
     replace: Replace = False,
 ) -> None:
     """Ghi dự thảo một văn bản, biểu mẫu ra tệp PDF hoặc Word."""
-    from ledger.desk.signing.paper_drafts import citing, drafted_as  # noqa: PLC0415
+    from ledger.desk.signing.paper_drafts import citing_request_model, rehearsed_events  # noqa: PLC0415
     from ledger.desk.signing.papers import drawing  # noqa: PLC0415 — other commands need no office files
-    from ledger.exports.documents.drawing import WantedPaper  # noqa: PLC0415
-    from ledger.exports.documents.folder import plain_name  # noqa: PLC0415
+    from ledger.exports.documents.document_builder import PaperRequest  # noqa: PLC0415
+    from ledger.exports.documents.folder import portable_file_name  # noqa: PLC0415
     from ledger.exports.documents.printing import render_pdf  # noqa: PLC0415
     from ledger.exports.documents.word import render_docx  # noqa: PLC0415
 
-    if word and not kind.trait.word:
-        raise Refused(f"{kind.trait.viet} chỉ có bản PDF")
+    if word and not kind.trait.has_word_file:
+        raise Refused(f"{kind.trait.viet_name} chỉ có bản PDF")
     ending = "docx" if word else "pdf"
     if out and out.suffix.lower()[1:] in {"pdf", "docx", "doc", "xlsx", "xls", "csv"} - {ending}:
         says = f"--out cần tên tệp .{ending}; có --word là bản Word, không có là bản PDF"
         raise typer.BadParameter(both(says, f"--out needs a .{ending} name; --word chooses Word."))
     try:
-        sheet = parse_strictly(citing(kind), text_of(act)) if act else None
+        citing_request = parse_strictly(citing_request_model(kind), text_of(act)) if act else None
     except FaultyInput as faulty:
         say_faults(faulty)
         raise typer.Exit(2) from None
-    request = WantedPaper(kind, about)
+    request = PaperRequest(kind, about)
     with reading_ledger() as ledger:
-        coming = (
-            drafted_as(ledger, season, request, sheet, actor(who, ledger)) if sheet and who else ()
+        pending_events = (
+            rehearsed_events(ledger, season, request, citing_request, parse_actor(who, ledger))
+            if citing_request and who
+            else ()
         )
         drafter = drawing(
-            ledger, season, as_of=moment(as_of), valid_on=day(valid_on), coming=coming
+            ledger,
+            season,
+            as_of=parse_as_of(as_of),
+            valid_on=option_date(valid_on),
+            coming=pending_events,
         )
         paper = drafter.paper(request)
-        body = render_docx(paper) if word else render_pdf(paper, drafter.at)
-    file = out or Path(f"{plain_name(f'{kind.trait.viet} {season} {about}')}.{ending}")
+        body = render_docx(paper) if word else render_pdf(paper, drafter.recorded_at)
+    file = out or Path(f"{portable_file_name(f'{kind.trait.viet_name} {season} {about}')}.{ending}")
     write_files({file: body}, replace=replace)
     say(f"đã ghi {file}")
 
@@ -90,11 +108,11 @@ def meeting_papers_command(
 ) -> None:
     """Ghi cả bộ hồ sơ họp của một cụm, khối ra một tệp zip."""
     from ledger.desk.signing.papers import drawing  # noqa: PLC0415 — other commands need no office files
-    from ledger.exports.documents.folder import meeting_folder, plain_name  # noqa: PLC0415
+    from ledger.exports.documents.folder import meeting_folder, portable_file_name  # noqa: PLC0415
 
     with reading_ledger() as ledger:
-        drafter = drawing(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
+        drafter = drawing(ledger, season, as_of=parse_as_of(as_of), valid_on=option_date(valid_on))
         body = meeting_folder(drafter, cluster)
-    file = out or Path(f"{plain_name(f'Hồ sơ họp {season} {cluster}')}.zip")
+    file = out or Path(f"{portable_file_name(f'Hồ sơ họp {season} {cluster}')}.zip")
     write_files({file: body}, replace=replace)
     say(f"đã ghi {file}")

@@ -13,19 +13,19 @@ import typer
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.audit.evidence.account import report_of
-from ledger.audit.evidence.bundle import bundle, made_at
+from ledger.audit.evidence.bundle import bundle, bundle_event_at
 from ledger.audit.evidence.findings import ERASED, SOUND
 from ledger.audit.evidence.glossary import glossary
-from ledger.audit.evidence.verifier import Outside, verify_bundle_file
+from ledger.audit.evidence.verifier import VerifierInputPaths, verify_bundle_file
 from ledger.audit.verification.finding import verdict_line
 from ledger.cli.console import complain, say, tr
-from ledger.cli.opening import Season, actor, reading_ledger, recording
-from ledger.cli.output_files import Out, Replace, expect_free, write_files
-from ledger.cli.pasting import pasteable
+from ledger.cli.opening import Season, parse_actor, reading_ledger, recording_ledger
+from ledger.cli.output_files import Out, Replace, expect_can_create, write_files
+from ledger.cli.pasting import pasteable_command
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.chosen_language import message_of
-from ledger.kernel.system_errors import in_words
+from ledger.kernel.system_errors import describe_os_error
 from ledger.ledger import Ledger
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import log_view
@@ -92,53 +92,60 @@ def bundle_command(  # noqa: PLR0913, PLR0917 — each is an option
     replace: Replace = False,
 ) -> None:
     """Lập gói chứng cứ về điểm của một đơn vị, hoặc về một ý kiến khác nhau, và ghi ra tệp zip."""
-    with recording() if made is None else reading_ledger() as ledger:
+    with recording_ledger() if made is None else reading_ledger() as ledger:
         if made is None:
             if who is None:
                 raise typer.BadParameter(
                     phrase("phải nêu --as NGƯỜI:CƠ_QUAN:VAI_TRÒ, hoặc --made SỐ")
                 )
             if out is not None and key is None:  # a repeated command finds its own file
-                expect_free([out], replace=replace)
+                expect_can_create([out], replace=replace)
             request = {"season": season, "unit": unit, "dispute": dispute, "reason": reason}
             fields = {name: value for name, value in request.items() if value is not None}
             body = ACTIONS["evidence-bundle.make"].body.model_validate(
                 {**fields, "without_reasons": without_reasons}
             )
-            put_as = actor(who, ledger)
+            put_as = parse_actor(who, ledger)
             made = put(ledger, "evidence-bundle.make", {}, body, by=put_as, command=key).position
             say(tr("đã ghi việc lập gói: sự kiện số {position}", position=made))
-        elif (its_season := made_at(ledger, made).facts.season) != season:
+        elif (its_season := bundle_event_at(ledger, made).facts.season) != season:
             actual = phrase("gói số {made} thuộc năm {season}", made=made, season=its_season)
             mismatch = phrase(", không phải {season}", season=season)
             raise typer.BadParameter(join_messages("", [actual, mismatch]))
         file = out or Path(f"goi-chung-cu-{season}-{made}.zip")
-        retry_command = pasteable("bundle", season, "--made", str(made))
+        retry_command = pasteable_command("bundle", season, "--made", str(made))
         try:
             _write_bundle(ledger, made, file, wait, retry_command, replace=replace)
         except (CannotRun, OSError) as error:
-            cause = message_of(error)
-            retry = phrase("cắt lại bằng: {again}", again=retry_command)
-            if isinstance(error, OSError):
-                cause = both(f"hệ điều hành không cho: {in_words(error)}", str(error))
-                retry = phrase("hãy xem quyền và chỗ trống của đĩa, rồi {retry}", retry=retry)
-            reassurance = phrase("Việc lập gói đã ghi vào sổ, không mất gì; {retry}", retry=retry)
-            _complain(join_messages(". ", [cause, reassurance]))
+            _complain(_write_failure_message(error, retry_command))
+
+
+def _write_failure_message(error: CannotRun | OSError, retry_command: str) -> str:
+    """Return why a bundle that is already recorded was not written, and how to try again."""
+    cause = message_of(error)
+    retry = phrase("cắt lại bằng: {again}", again=retry_command)
+    if isinstance(error, OSError):
+        cause = both(f"hệ điều hành không cho: {describe_os_error(error)}", str(error))
+        retry = phrase("hãy xem quyền và chỗ trống của đĩa, rồi {retry}", retry=retry)
+    reassurance = phrase("Việc lập gói đã ghi vào sổ, không mất gì; {retry}", retry=retry)
+    return join_messages(". ", [cause, reassurance])
 
 
 def _write_bundle(
-    ledger: Ledger, made: int, file: Path, wait: int, again: str, *, replace: bool
+    ledger: Ledger, made_position: int, file: Path, wait: int, retry_command: str, *, replace: bool
 ) -> None:
     """Wait up to `wait` seconds for a checkpoint to cover a bundle, then write it to a file.
 
-    `made` is the position of the event that created the bundle. If no checkpoint comes, exit
-    with 2 and suggest the shell command `again`.
+    `made_position` is that of the event that created the bundle. If no checkpoint comes, exit
+    with 2 and suggest `retry_command`.
     """
-    is_proven = wait_for_proof(ledger, made, wait).size is not None
-    proof = proof_words(ledger, made)
+    is_proven = wait_for_proof(ledger, made_position, wait).size is not None
+    proof = proof_words(ledger, made_position)
     if not is_proven:
-        _complain(phrase("{proof} Gói cắt sau được bằng: {again}", proof=proof, again=again))
-    content = bundle(ledger, made)
+        _complain(
+            phrase("{proof} Gói cắt sau được bằng: {again}", proof=proof, again=retry_command)
+        )
+    content = bundle(ledger, made_position)
     write_files({file: content}, replace=replace)
     say(tr("đã ghi {file}: {size} byte. {proof}", file=file, size=len(content), proof=proof))
 
@@ -175,11 +182,11 @@ def verify_bundle(
     checkpoint, proof, roots = (
         None if path is None else str(path) for path in (pin, consistency, tsa)
     )
-    outside = Outside(str(policy), checkpoint, proof, roots)
+    outside = VerifierInputPaths(str(policy), checkpoint, proof, roots)
     outcome = verify_bundle_file(str(bundle), outside, max_age, int(time.time()))
     report = report_of(outcome, glossary() if account else None, as_json=json)
     # The report is the standalone verifier's, which has no English.
-    limits = [_LIMITS] * (outcome.code in {SOUND, ERASED})
+    limits = [_LIMITS] if outcome.code in {SOUND, ERASED} else []
     verdict = prefer_english(verdict_line(outcome.code))
     english = "\n".join(["Details, in Vietnamese:", report, *limits, verdict, ""])
     say(report if json else both(report, english), nl=False)

@@ -78,7 +78,7 @@ def make_strict(app: typer.Typer) -> None:
 
 
 def _conflicts(command: str, parameters: Sequence[Any]) -> Iterator[str]:
-    """Yield what is wrong with the given parameters; a repeated one is listed each time."""
+    """Yield what is wrong with `parameters`, which lists each one as often as it was given."""
     names = [
         param.opts[0] if param.opts[0][0] == "-" else (param.metavar or "").strip("[]")
         for param in parameters

@@ -22,7 +22,7 @@ Replace = Annotated[bool, typer.Option("--replace", help="Thay tệp đã có c�
 
 
 def write_files(files: Mapping[Path, bytes], *, replace: bool) -> None:
-    """Write files atomically.
+    """Write files one after another, each atomically.
 
     Without `replace`, raises CannotRun before writing if any file exists with other content.
     """
@@ -31,15 +31,17 @@ def write_files(files: Mapping[Path, bytes], *, replace: bool) -> None:
         for file, content in files.items()
         if not (file.is_file() and file.read_bytes() == content)
     ]
-    expect_free(changed_files, replace=replace)
+    expect_can_create(changed_files, replace=replace)
     for file, content in files.items():
         try:
-            durable.place(file, content, over=(lambda _: True) if replace else partial(eq, content))
-        except durable.Differs as taken_meanwhile:
+            durable.write_shared(
+                file, content, over=(lambda _: True) if replace else partial(eq, content)
+            )
+        except durable.FileDiffers as taken_meanwhile:
             raise CannotRun(str(taken_meanwhile)) from None
 
 
-def expect_free(files: Iterable[Path], *, replace: bool) -> None:
+def expect_can_create(files: Iterable[Path], *, replace: bool) -> None:
     """Raise CannotRun if any file cannot be written, or exists and `replace` is not set."""
     existing = []
     for file in files:

@@ -6,7 +6,7 @@ import typer
 
 from ledger.cli.console import say
 from ledger.cli.opening import reading_ledger
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.questions.inspecting.proof import consistency, proof
 
 app = typer.Typer()

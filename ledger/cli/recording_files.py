@@ -1,29 +1,30 @@
 """`thidua record`: import an office's tables and command files, like the page «Ghi từ tệp».
 
 If a table is ambiguous, the importer asks "questions", which `--choose` answers, or reports
-what it assumed. Files are recorded in a fixed order (`turn`), scores before awards.
+what it assumed. Files are recorded in a fixed order, scores before awards.
 """
 
 import json
 import shlex
 from collections import Counter
 from collections.abc import Sequence
+from datetime import date
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
 from ledger.acts.act import ACTIONS
-from ledger.cli.act_files import TURN, ActEntry, read_acts
+from ledger.cli.act_files import ACTS_FILE_SORT_KEY, ActEntry, read_acts
 from ledger.cli.console import content_of, say
-from ledger.cli.opening import As, actor, reading_ledger, recording
-from ledger.cli.pasting import again_with, pasteable
+from ledger.cli.opening import As, parse_actor, reading_ledger, recording_ledger
+from ledger.cli.pasting import pasteable_command, rerun_command
 from ledger.cli.screen import All, is_brief, wrap_for_terminal
-from ledger.cli.writing import name_and_value, paper_file, say_receipt
+from ledger.cli.writing import name_and_value, read_attachment, say_receipt
 from ledger.desk.forms.form_fields import FormField
-from ledger.importing.documents.plan import REASON, SEVERAL
-from ledger.importing.documents.recognising import HOLDS
-from ledger.importing.documents.table_papers import KEEPS
+from ledger.importing.documents.plan import REASON, SHARED_REASON_KEY
+from ledger.importing.documents.recognising import KIND_LABELS
+from ledger.importing.documents.table_papers import KEEP_FILE_FIELD
 from ledger.importing.documents.whole_file import WholeFile
 from ledger.journal.journal import Receipt
 from ledger.kernel import patterns as re
@@ -33,7 +34,7 @@ from ledger.ledger import Ledger
 from ledger.tables.files.limits import READ_BYTES, reading_in_time
 
 _FIGURE = re.compile(r"[\d.,]+")
-_OF_UNIT = re.compile(r"-[A-Z\d].*")
+_UNIT_SUFFIX = re.compile(r"-[A-Z\d].*")
 """Matches the unit's code and all that follows it in a question's name."""
 _RUN_AGAIN = (
     "Có thể đã ghi một số tệp. Hãy chạy lại đúng lệnh này: điều đã ghi không bị ghi hai lần"
@@ -69,23 +70,15 @@ def record_command(
     """
     if attach and paths[1:]:
         raise typer.BadParameter("--attach chỉ dùng khi ghi một tệp")
-    signed_copy = paper_file(attach) if attach else None
+    signed_copy = read_attachment(attach) if attach else None
     tables = [path for path in paths if path.suffix.lower() != ".toml"]
     if (attach or choose or correct) and not tables:
         raise typer.BadParameter("--attach, --choose và --correct không dùng cho tệp .toml")
-    reason = {REASON: correct or ""} | ({SEVERAL: "1"} if tables[1:] else {})
-    files: list[tuple[Path, WholeFile | list[ActEntry]]] = [
-        (path, WholeFile(path.name, content_of(path, READ_BYTES), reason | answers))
-        for path, answers in _answers(tables, choose or ()).items()
-    ]
-    files += ((path, read_acts(path)) for path in paths if path not in tables)
-    # A file of unknown kind stops the command before any award is judged without it.
-    files.sort(
-        key=lambda p: p[1].glance.turn if isinstance(p[1], WholeFile) and p[1].glance.kind else TURN
-    )
+    files = _read_files(paths, tables, choose or (), correct or "")
     brief = is_brief(whole=whole or dry)
-    with reading_ledger(rehearsing=True) if dry else recording(advice=_RUN_AGAIN) as ledger:
-        author, is_behind = actor(who, ledger), False
+    with reading_ledger(rehearsing=True) if dry else recording_ledger(advice=_RUN_AGAIN) as ledger:
+        author = parse_actor(who, ledger)
+        is_behind = False
         for path, file in files:
             if not isinstance(file, WholeFile):
                 say(f"{path}: {len(file)} việc")
@@ -95,22 +88,14 @@ def record_command(
                     )
                 continue
             prefix = f"{path}:" if paths[1:] else ""
-            say(f"{path}: {HOLDS.get(file.glance.kind, 'chưa rõ là bảng gì')}")
+            say(f"{path}: {KIND_LABELS.get(file.glance.kind, 'chưa rõ là bảng gì')}")
             try:
                 with reading_in_time(file.name):
                     receipt = file.record(ledger, author, signed=signed_copy, dry=dry)
             except LedgerError:
-                _say_reading(file, prefix, options=True)
-                _say_registering(file, who)
-                extra_options = [
-                    word
-                    for question in file.unanswered
-                    for word in ("--choose", f"{prefix}{question.name}=…")
-                ]
-                say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
-                say(f"  {again_with(*extra_options)}", err=True)
+                _say_refused(path, file, prefix, who)
                 raise
-            _say_reading(file, prefix, options=dry, brief=brief)
+            _say_interpretation(file, prefix, options=dry, brief=brief)
             if receipt is None:
                 is_left = file.differences or (file.form and file.form.leaves_out)
                 say("không ghi gì thêm" if is_left else "sổ đã có cả, không ghi lại")
@@ -121,6 +106,41 @@ def record_command(
         say("Mới xem trước, chưa ghi gì.")
     elif brief:
         say("Xem từng sự kiện: thêm --all")
+
+
+def _read_files(
+    paths: Sequence[Path], tables: Sequence[Path], choices: Sequence[str], reason: str
+) -> list[tuple[Path, WholeFile | list[ActEntry]]]:
+    """Read the tables and command files, in the order of recording; `reason` is `--correct`."""
+    common_answers = {REASON: reason}
+    if len(tables) > 1:
+        common_answers[SHARED_REASON_KEY] = "1"
+    files: list[tuple[Path, WholeFile | list[ActEntry]]] = [
+        (path, WholeFile(path.name, content_of(path, READ_BYTES), common_answers | answers))
+        for path, answers in _answers_by_file(tables, choices).items()
+    ]
+    files += ((path, read_acts(path)) for path in paths if path not in tables)
+    return sorted(files, key=lambda pair: _recording_order(pair[1]))
+
+
+def _recording_order(file: WholeFile | list[ActEntry]) -> tuple[int, date, bool]:
+    # A file of unknown kind stops the command before any award is judged without it.
+    return (
+        file.glance.recording_order
+        if isinstance(file, WholeFile) and file.glance.kind
+        else ACTS_FILE_SORT_KEY
+    )
+
+
+def _say_refused(path: Path, file: WholeFile, prefix: str, actor_option: str) -> None:
+    """Print how a refused table was understood, and the command that answers its questions."""
+    _say_interpretation(file, prefix, options=True)
+    _say_registering(file, actor_option)
+    extra_options = []
+    for question in file.unanswered:
+        extra_options += ["--choose", f"{prefix}{question.name}=…"]
+    say(f"Chưa ghi {path}. Sửa hoặc trả lời, rồi chạy lại:", err=True)
+    say(f"  {rerun_command(*extra_options)}", err=True)
 
 
 def _record_entry(
@@ -135,12 +155,12 @@ def _record_entry(
     try:
         receipt = entry.record(ledger, actor, dry=dry)
     except LedgerError as refusal:
-        if is_behind and not ledger.journal.of_command(actor.person, entry.key):
+        if is_behind and not ledger.journal.events_of_command(actor.person, entry.key):
             waits = "chưa xét được khi các việc trước chưa ghi"
             say(f"· {title}: {waits}. Với sổ hiện nay: {refusal.says}")
             return True
         say(f"Chưa ghi «{title}» và các việc sau đó. Sửa tệp, rồi chạy lại:", err=True)
-        say(f"  {again_with()}", err=True)
+        say(f"  {rerun_command()}", err=True)
         raise
     if not brief:
         say(f"· {title}")
@@ -154,29 +174,29 @@ def _say_recorded(ledger: Ledger, receipt: Receipt, *, brief: bool, title: str =
         say_receipt(ledger, receipt)
         return
     counts = Counter(
-        "bước sổ tự thêm" if vars(event.facts).get("implied") else event.facts.called_in_short
+        "bước sổ tự thêm" if vars(event.facts).get("implied") else event.facts.short_label
         for event in receipt.events
     )
     span = "–".join(map(str, sorted({receipt.events[0].position, receipt.events[-1].position})))
     summary = title or "; ".join(f"{name}: {many}" for name, many in counts.items())
     line = f"đã ghi{' từ trước' if receipt.again else ''} (sự kiện {span}) {summary}"
-    _say_points(line, *(f"chú ý: {notice}" for notice in receipt.notices))
+    _say_bullets(line, *(f"chú ý: {notice}" for notice in receipt.notices))
 
 
-def _say_reading_briefly(file: WholeFile) -> None:
+def _say_interpretation_briefly(file: WholeFile) -> None:
     """Print how a file was interpreted, merging remarks that differ only by unit or number."""
     remarks = [(_FIGURE.sub("", line.partition(": ")[2] or line), line) for line in file.remarks]
     assumptions = [
-        ((_OF_UNIT.sub("", field.name), field.value if field.choices else ""), _answer(field))
+        ((_UNIT_SUFFIX.sub("", field.name), field.value if field.choices else ""), _answer(field))
         for field in file.assumed
-        if field.name != KEEPS
+        if field.name != KEEP_FILE_FIELD
     ]
     for title, lines in (
         ("đã đọc", _fold_similar(remarks)),
         ("đã hiểu là", _fold_similar(assumptions)),
     ):
         if lines:
-            _say_points(f"{title}: {' | '.join(lines)}")
+            _say_bullets(f"{title}: {' | '.join(lines)}")
     for says in file.differences:
         say(f"Khác với sổ: {says}")
 
@@ -192,7 +212,7 @@ def _fold_similar(lines: Sequence[tuple[object, str]]) -> list[str]:
     ]
 
 
-def _say_points(*texts: str) -> None:
+def _say_bullets(*texts: str) -> None:
     say("\n".join(wrap_for_terminal(*(f"  · {text}" for text in texts))))
 
 
@@ -201,7 +221,7 @@ def _answer(field: FormField) -> str:
     return f"{field.label}: {names.get(field.value, field.value)}"
 
 
-def _answers(paths: Sequence[Path], choices: Sequence[str]) -> dict[Path, dict[str, str]]:
+def _answers_by_file(paths: Sequence[Path], choices: Sequence[str]) -> dict[Path, dict[str, str]]:
     """Parse the `--choose` options into answers by file; one without a file applies to all."""
     answers: dict[Path, dict[str, str]] = {path: {} for path in paths}
     for key, value in map(name_and_value, choices):
@@ -215,10 +235,12 @@ def _answers(paths: Sequence[Path], choices: Sequence[str]) -> dict[Path, dict[s
     return answers
 
 
-def _say_reading(file: WholeFile, prefix: str, *, options: bool, brief: bool = False) -> None:
+def _say_interpretation(
+    file: WholeFile, prefix: str, *, options: bool, brief: bool = False
+) -> None:
     """Print how a file was understood; with `options`, also how to choose otherwise."""
     if brief:
-        _say_reading_briefly(file)
+        _say_interpretation_briefly(file)
         return
     for remark in file.remarks:
         say(f"· {remark}")
@@ -232,12 +254,11 @@ def _say_reading(file: WholeFile, prefix: str, *, options: bool, brief: bool = F
 
 
 def _say_registering(file: WholeFile, actor_option: str) -> None:
-    """Print the command that registers a file's author, if the ledger lacks it."""
-    if any(field.name == "on_behalf_of" for field in file.unanswered) and (
-        body := file.unregistered
-    ):
+    """Print the command that registers the body that issued a file, if it is unregistered."""
+    asks_for_author = any(field.name == "on_behalf_of" for field in file.unanswered)
+    if asks_for_author and (body := file.issuer_to_register):
         payload = shlex.quote(json.dumps(body, ensure_ascii=False))
-        command = pasteable("act", "body.register", "-", "--as", actor_option)
+        command = pasteable_command("act", "body.register", "-", "--as", actor_option)
         say(f"Đăng ký cơ quan đó{'' if body['name'] else ' (điền tên vào name)'}:", err=True)
         say(f"  echo {payload} | {command}", err=True)
 

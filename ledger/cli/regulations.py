@@ -1,6 +1,9 @@
-"""Commands on an office's own regulation: copy one, check the file, issue it, and read it.
+"""CLI commands for an office's own regulation: the file of its rules for scores and awards.
 
-A province publishes one, and its wards take it over.
+`copy` starts a file from an example or an existing regulation. `check` validates it and runs its
+worked cases, and `issue` records it in the ledger for good. `publish` offers it to the service's
+other ledgers, as a province does for its wards; `take` issues it there verbatim, after checking
+its SHA-256 digest. `list` and `show` read regulations. The Vietnamese docstrings are help texts.
 """
 
 import sys
@@ -11,29 +14,29 @@ from typing import Annotated
 
 import typer
 
-from ledger.acts.organising.regulations import other_digest
+from ledger.acts.organising.regulations import digest_mismatch_message
 from ledger.cli.console import complain, content_of, end_with_json, expect_writable, say, say_json
-from ledger.cli.opening import As, Json, actor, day, reading_ledger, recording
+from ledger.cli.opening import As, Json, option_date, parse_actor, reading_ledger, recording_ledger
 from ledger.cli.output_files import Replace, write_files
-from ledger.cli.pasting import pasteable
-from ledger.cli.screen import All, is_brief, show
+from ledger.cli.pasting import pasteable_command
+from ledger.cli.screen import All, is_brief, print_short_answer
 from ledger.cli.writing import record_act
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef, code, viet_day
-from ledger.operations.hosting.publishing import published_for, to_publish
+from ledger.operations.hosting.publishing import publication_for, publications_directory
+from ledger.questions.organising.regulation_takeover import offered_regulations, publication_of
 from ledger.questions.organising.regulations import (
     CaseInWords,
     FileChecked,
     RegulationListed,
     SubjectInWords,
-    file_checked,
+    check_regulation_file,
     regulation_list,
     regulation_view,
 )
-from ledger.questions.organising.taking_over import offered_regulations, publication_of
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
-from ledger.regulation_files.flaws import RegulationFault
+from ledger.regulation_files.faults import RegulationFault
 from ledger.regulation_files.published import publish, withdraw
 from ledger.rulebook.regulation import SHIPPED, from_text, regulation
 from ledger.settings import Settings
@@ -68,7 +71,7 @@ def copy_command(
     copy_id = code(new_id or f"{source[:55]}-ban-chep")
     rules = from_text(text) if text else regulation(source)
     write_files({file: copy_of(rules, text, copy_id).encode()}, replace=replace)
-    command = pasteable("regulation", "check", str(file))
+    command = pasteable_command("regulation", "check", str(file))
     if is_brief():
         say(f"Đã ghi {file}, mã {copy_id}.\nSửa xong thì kiểm tra:\n  {command}")
     else:
@@ -78,7 +81,7 @@ def copy_command(
 @commands.command("check")
 def check_command(file: _File, json: Json = False, *, whole: All = False) -> None:
     """Kiểm tra tệp quy định: mọi lỗi, bản tóm tắt, các trường hợp tính thử; không cần sổ cái."""
-    report = file_checked(content_of(file, READ_BYTES))
+    report = check_regulation_file(content_of(file, READ_BYTES))
     if json:
         say_json(report)
     elif is_brief(whole=whole) and (report.sound or sys.stderr.isatty()):
@@ -111,13 +114,13 @@ def issue_command(
 ) -> None:
     """Ban hành quy định trong tệp, để các năm thi đua áp dụng được; không sửa lại được nữa."""
     report = check(content_of(file, READ_BYTES))
-    if not report.sound:
+    if not report.is_sound:
         _say_faults(report.faults)
         raise typer.Exit(1)
-    with recording() as ledger:
+    with recording_ledger() as ledger:
         record_act(
-            ledger, "regulation.issue", {}, actor(who, ledger),
-            text=report.text, document={"printed": document}, council=council, on=day(on),
+            ledger, "regulation.issue", {}, parse_actor(who, ledger),
+            text=report.text, document={"printed": document}, council=council, on=option_date(on),
         )  # fmt: skip
 
 
@@ -128,20 +131,20 @@ def publish_command(
 ) -> None:
     """Công bố một quy định của sổ này, để các sổ khác cùng dịch vụ xem và tiếp nhận."""
     settings = Settings()
-    if (directory := published_for(settings)) is None:
+    if (directory := publications_directory(settings)) is None:
         raise typer.BadParameter(
             "lệnh này cần một sổ trong THIDUA_LEDGERS: thidua --ledger TÊN regulation publish MÃ. "
             "Với nơi khác thì gửi tệp quy định và mã kiểm"
         )
     with reading_ledger() as ledger:
-        publication = to_publish(ledger, settings, regulation_id)
-        stands = any(
+        publication = publication_for(ledger, settings, regulation_id)
+        is_still_issued = any(
             state.code(1) == regulation_id for state in ledger.regulations.issued_regulations()
         )
     if stop:
         withdraw(directory, publication)
         say(f"đã thôi công bố «{publication.rules.title}»; sổ nào đã tiếp nhận thì vẫn giữ")
-    elif stands:
+    elif is_still_issued:
         publish(directory, publication)
         say(f"đã công bố «{publication.rules.title}», mã kiểm SHA-256 {publication.digest}")
     else:
@@ -172,23 +175,22 @@ def take_command(
             raise typer.BadParameter("tệp phải kèm --digest, mã kiểm mà nơi ban hành đã báo")
         file = content_of(Path(source))
     else:
-        publication = publication_of(published_for(Settings()), source)
+        publication = publication_of(publications_directory(Settings()), source)
         file, digest = publication.text.encode(), digest or publication.digest
         taken_from, paper = taken_from or publication.source, publication.document
-    if says := other_digest(file, digest := digest.strip().lower()):
+    digest = digest.strip().lower()
+    if says := digest_mismatch_message(file, digest):
         raise Refused(says)
     report = check(file)
     if report.rules is None or report.faults:
         _say_faults(report.faults)
         raise typer.Exit(1)
     if stated_paper := report.rules.paper:
-        taken_from, paper = (
-            taken_from or stated_paper.issuer,
-            paper or DocumentRef(printed=stated_paper.printed),
-        )
-    with recording() as ledger:
+        taken_from = taken_from or stated_paper.issuer
+        paper = paper or DocumentRef(printed=stated_paper.printed)
+    with recording_ledger() as ledger:
         record_act(
-            ledger, "regulation.issue", {}, actor(who, ledger),
+            ledger, "regulation.issue", {}, parse_actor(who, ledger),
             text=report.text, digest=digest, taken_from=taken_from, council=council,
             document={"printed": document} if document else paper,
             on=ledger.today(),  # the day of taking over, not that of the other body's document
@@ -202,7 +204,7 @@ def list_command(json: Json = False) -> None:
     """Các quy định mà năm thi đua áp dụng được: kèm chương trình và đã ban hành."""
     with reading_ledger() as ledger:
         answer = regulation_list(ledger)
-        offers = offered_regulations(ledger, published_for(Settings()))
+        offers = offered_regulations(ledger, publications_directory(Settings()))
     end_with_json(answer, wanted=json)
     for entry in answer.regulations:
         _say_listed(entry)
@@ -232,7 +234,7 @@ def _show_checked(report: FileChecked) -> None:
     if not report.sound:
         rows = [f"· {RegulationFault(**dict(fault))}" for fault in report.faults]
         head = [f"Tệp có {len(rows)} chỗ chưa đúng"]
-        show(head, rows, noun="chỗ chưa đúng", abridged=bool(report.summary))
+        print_short_answer(head, rows, noun="chỗ chưa đúng", abridged=bool(report.summary))
         return
     cases = f"; cả {len(report.cases)} trường hợp tính thử ra đúng" if report.cases else ""
     head = [f"Tệp không có lỗi{cases}.", "Hãy đối chiếu bản đầy đủ với văn bản trước khi ban hành."]
@@ -241,7 +243,7 @@ def _show_checked(report: FileChecked) -> None:
         for subject in report.summary
         if subject.lines
     ]
-    show(head, rows, [f"Lưu ý: {note}" for note in report.notes], noun="mục")
+    print_short_answer(head, rows, [f"Lưu ý: {note}" for note in report.notes], noun="mục")
 
 
 def _say_listed(entry: RegulationListed) -> None:

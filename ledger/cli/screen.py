@@ -24,7 +24,7 @@ _ALL_HINT = phrase("Xem đầy đủ: thêm --all")
 
 
 class ShortAnswer(NamedTuple):
-    """The arguments of `show`: a list with header and footer, truncated only on a terminal."""
+    """A list with header and footer, truncated only on a terminal; see `print_short_answer`."""
 
     head: Sequence[str]
     rows: Sequence[str]
@@ -35,9 +35,11 @@ class ShortAnswer(NamedTuple):
     def print(self, *, whole: bool) -> None:
         """Print the list; with `whole` (the `--all` option) it is never truncated."""
         if is_brief(whole=whole):
-            show(self.head, self.rows, self.foot, noun=self.noun, abridged=self.abridged)
+            print_short_answer(
+                self.head, self.rows, self.foot, noun=self.noun, abridged=self.abridged
+            )
         else:
-            hint = [_ALL_HINT] * (self.abridged and not whole)
+            hint = [_ALL_HINT] if self.abridged and not whole else []
             parts = ([*filter(None, part)] for part in (self.head, self.rows, [*self.foot, *hint]))
             paragraphs = ("\n".join(map(in_chosen_language, part)) for part in parts if part)
             say("\n\n".join(paragraphs))
@@ -59,12 +61,8 @@ def wrap_for_terminal(*texts: str) -> list[str]:
     """Wrap texts to the terminal's width, with a hanging indent after a number or bullet."""
     width = get_terminal_size().columns
     lines = []
-    for line in (
-        line
-        for text in texts
-        if text
-        for line in escape_controls(in_chosen_language(text)).split("\n")
-    ):
+    printable_texts = (escape_controls(in_chosen_language(text)) for text in texts if text)
+    for line in (line for text in printable_texts for line in text.split("\n")):
         if len(line) <= width or _TO_COPY.search(line):
             lines.append(line)
             continue
@@ -75,7 +73,7 @@ def wrap_for_terminal(*texts: str) -> list[str]:
     return lines
 
 
-def show(
+def print_short_answer(
     head: Sequence[str],
     rows: Sequence[str] = (),
     foot: Sequence[str] = (),

@@ -63,7 +63,8 @@ def signatures_command(
         warn(fault)
     with pdf_reader(trust) as read_pdf:
         for path in files:
-            report = read_pdf(file := path.read_bytes())
+            file = path.read_bytes()
+            report = read_pdf(file)
             answer = verdict_on(file, report)
             verdicts.add(answer.verdict)
             if json:

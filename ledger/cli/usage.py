@@ -1,4 +1,8 @@
-"""Help pages and usage errors in one language: the library writes English, and we Vietnamese."""
+"""Show help pages and usage errors wholly in the chosen language, Vietnamese or English.
+
+Typer ("the library") writes its part in English, while our help texts are in Vietnamese. So one of
+the two parts must always be translated.
+"""
 
 import sys
 from collections.abc import Sequence
@@ -16,13 +20,13 @@ from ledger.kernel.json_input import in_vietnamese
 
 _Formatter: Any = typer.Context.formatter_class
 _HEADINGS = {"Arguments": "Tham số", "Options": "Tùy chọn", "Commands": "Lệnh"}
-_OF_HELP = (
+_HELP_TRANSLATIONS = (
     (r"Show this message and exit\.", "In trang này."),
     (r"\[(.*)\brequired\]$", r"[\1bắt buộc]"),
     (r"\[default: ", "[bỏ trống là "),
 )
-_PLACES = (("[OPTIONS]", "[TÙY CHỌN]"), ("COMMAND [ARGS]...", "LỆNH [THAM SỐ]…"))
-_OF_ERRORS = (
+_USAGE_PLACEHOLDERS = (("[OPTIONS]", "[TÙY CHỌN]"), ("COMMAND [ARGS]...", "LỆNH [THAM SỐ]…"))
+_ERROR_TRANSLATIONS = (
     (r"^Invalid value for (.+?): ", r"\1: "),
     (r"^Invalid value: ", ""),
     (r"Value error, '(.+?)' is not one of (.+)\.$", r"«\1» không được nhận; được nhận: \2"),
@@ -45,12 +49,12 @@ _OF_ERRORS = (
 """The library's messages, and their Vietnamese versions."""
 
 
-class _Vietnamese(_Formatter):  # type: ignore[misc] # the library does not say what it is
-    """Writes the page of a command's help."""
+class _VietnameseFormatter(_Formatter):  # type: ignore[misc] # the library does not say what it is
+    """Writes a command's help page with the library's English words put into Vietnamese."""
 
     def write_usage(self, prog: str, args: str = "", prefix: str | None = None) -> None:
         """Write how the command is called."""
-        for english, vietnamese in _PLACES:
+        for english, vietnamese in _USAGE_PLACEHOLDERS:
             args = args.replace(english, vietnamese)
         super().write_usage(prog, args, prefix or "Cách dùng: ")
 
@@ -62,7 +66,7 @@ class _Vietnamese(_Formatter):  # type: ignore[misc] # the library does not say 
     def write_dl(self, rows: Sequence[tuple[str, str]], *args: int, **kwargs: int) -> None:
         """Write a list of arguments or options with their descriptions."""
         super().write_dl(
-            [(name, _translate(says, _OF_HELP)) for name, says in rows], *args, **kwargs
+            [(name, _translate(says, _HELP_TRANSLATIONS)) for name, says in rows], *args, **kwargs
         )
 
 
@@ -72,9 +76,9 @@ class LocalisedContext(typer.Context):
     def make_formatter(self) -> Any:  # noqa: ANN401 — the library does not export its type
         """Return what writes the help, after translating our part or the library's."""
         if is_english():
-            put_in_english(self.command)
+            translate_help_to_english(self.command)
         else:
-            self.formatter_class = _Vietnamese
+            self.formatter_class = _VietnameseFormatter
         return super().make_formatter()
 
 
@@ -90,7 +94,7 @@ class LocalisedGroup(TyperGroup):
         super().format_commands(ctx, formatter)
 
 
-def put_in_english(command: Any) -> None:  # noqa: ANN401 — the library does not export its type
+def translate_help_to_english(command: Any) -> None:  # noqa: ANN401 — the library does not export its type
     """Translate the help of a command, of its parameters and of the commands under it."""
     from ledger.english.descriptions import translate_description  # noqa: PLC0415 — only English help needs it
 
@@ -99,7 +103,7 @@ def put_in_english(command: Any) -> None:  # noqa: ANN401 — the library does n
             if text := getattr(part, attribute, None):
                 setattr(part, attribute, translate_description(text))
     for subcommand in getattr(command, "commands", {}).values():
-        put_in_english(subcommand)
+        translate_help_to_english(subcommand)
 
 
 def usage_error(error: Any) -> str:  # noqa: ANN401 — the library does not export its type
@@ -118,7 +122,7 @@ def usage_error(error: Any) -> str:  # noqa: ANN401 — the library does not exp
         (detail, *_) = error.__cause__.errors(include_url=False)
         if detail["type"] != "value_error":
             says = says.replace(error.message, in_vietnamese(detail))
-    return f"{usage}Lỗi: {_translate(says, _OF_ERRORS)}"
+    return f"{usage}Lỗi: {_translate(says, _ERROR_TRANSLATIONS)}"
 
 
 def _translate(says: str, words: Sequence[tuple[str, str]]) -> str:

@@ -1,4 +1,11 @@
-"""`thidua verify`: verify the ledger against its log and witnesses, or an evidence bundle."""
+"""`thidua verify`: verify the ledger against its log and witnesses, or an evidence bundle.
+
+The log is a Merkle transparency log, whose signed checkpoints independent witnesses cosign. A
+policy lists the keys to trust. A bundle is a zip of events with proofs, verified without a ledger.
+The stored verdict remembers a failed verification, which blocks exports until a full one passes.
+Exit codes: 0 sound, 1 tampered with, 2 inconclusive, 3 untrusted, 4 forked or rolled back, and
+5 sound with lawful erasures.
+"""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -22,7 +29,7 @@ from ledger.cli.evidence import (
     WithAccount,
     verify_bundle,
 )
-from ledger.cli.output_files import Replace, expect_free, write_files
+from ledger.cli.output_files import Replace, expect_can_create, write_files
 from ledger.cli.progress_bar import progress_bar
 from ledger.cli.screen import All, is_brief, say_lines
 from ledger.english.phrases import phrase
@@ -30,7 +37,7 @@ from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.server.embedded import ServerUnavailable
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated, message_of
-from ledger.kernel.system_errors import in_words
+from ledger.kernel.system_errors import describe_os_error
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import addresses, keyring
 from ledger.operations.bootstrap.verdicts import verify_and_note
@@ -58,7 +65,7 @@ Json = Annotated[
         "Gói: in kết quả dạng JSON.",
     ),
 ]
-_EXAMPLES = 2
+_FINDINGS_PER_CHECK = 2
 app = typer.Typer()
 
 
@@ -89,13 +96,15 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         verify_bundle(bundle, policy, pin, consistency, tsa, max_age, json=json, account=account)
     if save is not None:
         replace = replace or (since is not None and since.resolve() == save.resolve())
-        expect_free([save], replace=replace)
+        expect_can_create([save], replace=replace)
     settings = Settings()
     try:
         with addresses(settings, there=True, despite_damage=True) as urls:
             if quick:
-                apps = keyring(settings).known_apps()
-                request = Request(conninfo=urls.owner, apps=apps, quick=True, every_form=True)
+                apps = keyring(settings).known_app_keys()
+                request = Request(
+                    conninfo=urls.owner, apps=apps, quick=True, always_check_form=True
+                )
                 outcome = verify_and_note(settings, request).result
             else:
                 request = verification_request(
@@ -103,13 +112,7 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
                 )
                 outcome = _verify(settings, request, is_own=not (policy or pin), quiet=json)
     except (psycopg.Error, ServerUnavailable, OSError) as error:
-        says = in_words(error) if isinstance(error, OSError) else error
-        english = (
-            mark_untranslated(message_of(error))
-            if isinstance(error, ServerUnavailable)
-            else str(error)
-        )
-        complain(both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}"))
+        _say_not_verified(error)
         raise typer.Exit(2) from None
     if not (quick or since or no_signatures):
         note_verdict(settings, outcome)
@@ -117,11 +120,19 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
         for finding in (*outcome.findings, *outcome.erased, *outcome.noted):
             say(finding.as_json())
     else:
-        say_lines(_lines(request, outcome, show_all=not is_brief(whole=whole)))
+        say_lines(_report_lines(request, outcome, show_all=not is_brief(whole=whole)))
         _say_verdict(settings, outcome, is_own=not (policy or pin))
     if save and outcome.code in {SOUND, ERASED}:
         _save_checkpoint(save, outcome, replace=replace)
     raise typer.Exit(outcome.code)
+
+
+def _say_not_verified(error: Exception) -> None:
+    says = describe_os_error(error) if isinstance(error, OSError) else error
+    english = str(error)
+    if isinstance(error, ServerUnavailable):
+        english = mark_untranslated(message_of(error))
+    complain(both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}"))
 
 
 def _save_checkpoint(file: Path, result: VerificationResult, *, replace: bool) -> None:
@@ -145,7 +156,7 @@ def _verify(
 
 
 def _say_verdict(settings: Settings, result: VerificationResult, *, is_own: bool) -> None:
-    """Print that the ledger stays marked as failed, or why findings did not mark it."""
+    """Warn that a stored failure blocks exports, or that public keys may just be missing."""
     verdict = VerdictFile(settings.log_home).read()
     is_unsigned = any(f.check == SIGNED and f.code == TAMPERED for f in result.findings)
     if verdict.failures:
@@ -160,12 +171,12 @@ def _say_verdict(settings: Settings, result: VerificationResult, *, is_own: bool
 
 
 def note_verdict(settings: Settings, result: VerificationResult) -> None:
-    """Note the end of a whole verification for the operator, if the ledger is one of many."""
+    """Store a full verification's outcome for the operator; only for a hosted ledger."""
     good = result.code in {SOUND, ERASED}
     note_outcome(settings.data, "verification", VERDICTS[result.code], good=good)
 
 
-def _lines(request: Request, result: VerificationResult, *, show_all: bool) -> Iterator[str]:
+def _report_lines(request: Request, result: VerificationResult, *, show_all: bool) -> Iterator[str]:
     """Yield the findings, how far the checks went, and last the verdict, which scripts read.
 
     Unless `show_all`, each check lists only its first findings, so none crowds out the others.
@@ -174,22 +185,22 @@ def _lines(request: Request, result: VerificationResult, *, show_all: bool) -> I
     findings = (*result.findings, *result.erased, *result.noted)
     for finding in sorted(findings, key=lambda finding: GRAVEST_FIRST.index(finding.code)):
         counts[finding.check] += 1
-        if show_all or counts[finding.check] <= _EXAMPLES:
+        if show_all or counts[finding.check] <= _FINDINGS_PER_CHECK:
             yield f"· {in_chosen_language(mark_untranslated(finding.line))}"
     yield from (f"· {in_chosen_language(mark_untranslated(remark))}" for remark in result.remarks)
-    if not show_all and max(counts.values(), default=0) > _EXAMPLES:
+    if not show_all and max(counts.values(), default=0) > _FINDINGS_PER_CHECK:
         yield tr("Muốn xem mọi phát hiện thì thêm --all.")
     del counts[REMARK]
     for check, count in counts.items():
         yield tr("Số phát hiện của phép kiểm «{check}»: {count}", check=check, count=count)
-    yield from _extent(request, result)
+    yield from _coverage_lines(request, result)
     if result.events or result.code != SOUND:
         yield verdict_line(result.code)
     else:
         yield tr("sổ trống: chưa có sự kiện nào được ghi, nên không có gì để kiểm chứng")
 
 
-def _extent(request: Request, result: VerificationResult) -> Iterator[str]:
+def _coverage_lines(request: Request, result: VerificationResult) -> Iterator[str]:
     yield tr("Số sự kiện trong sổ: {count}", count=result.events)
     if request.quick:
         yield tr("Kiểm tra nhanh: chỉ đọc thứ tự, các lệnh, quy định và các sự kiện cuối.")

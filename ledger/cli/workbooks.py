@@ -6,7 +6,7 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import expect_writable, say
-from ledger.cli.opening import AsOf, Season, ValidOn, day, moment, reading_ledger
+from ledger.cli.opening import AsOf, Season, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.output_files import Out, Replace, write_files
 from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.exports.workbooks.self_score_form import self_score_form
@@ -29,12 +29,11 @@ def results_command(
     replace: Replace = False,
 ) -> None:
     """Ghi kết quả ra bảng tính Excel: xếp hạng, điểm từng tiêu chí, điều chỉnh, khen thưởng."""
-    file = out or Path(
-        "-".join(["ket-qua-thi-dua", season, *([cluster] if cluster else [])]) + ".xlsx"
-    )
+    scope = f"{season}-{cluster}" if cluster else season
+    file = out or Path(f"ket-qua-thi-dua-{scope}.xlsx")
     expect_writable(file)
-    point = moment(as_of)
-    on = day(valid_on)
+    point = parse_as_of(as_of)
+    on = option_date(valid_on)
     with reading_ledger() as ledger:
         if cluster is None:
             results = season_results(ledger, season, as_of=point, valid_on=on)

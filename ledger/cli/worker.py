@@ -4,7 +4,7 @@ import gc
 
 if __name__ == "__main__":
     gc.set_threshold(200_000)  # all that is loaded stays, so collecting garbage would find little
-    from api.main import work
+    from api.main import run_worker
     from ledger import demo
 
-    work(demo.demo_only)
+    run_worker(demo.has_only_demo_data)

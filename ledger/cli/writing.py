@@ -19,11 +19,11 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.act_help import SAMPLE_CLERK, help_of, list_of_acts, next_steps
-from ledger.acts.authors import only_body_to_name, remedies
-from ledger.acts.partly_read import refused_besides
+from ledger.acts.cli_options import action_named, parse_command_line, prefix_errors_with_options
+from ledger.acts.denial_remedies import default_on_behalf_of, remedies
+from ledger.acts.partial_validation import further_errors
 from ledger.acts.rehearsal import record_as_seen, rehearse
 from ledger.acts.submitting import put
-from ledger.acts.typed_fields import action_named, at_options, typed_request
 from ledger.cli.console import (
     complain,
     content_of,
@@ -34,18 +34,18 @@ from ledger.cli.console import (
     text_of,
     tr,
 )
-from ledger.cli.inspecting.wording import AnswerWords, event_kind_name, join_parts
+from ledger.cli.inspecting.wording import AnswerFormatter, event_kind_name, join_parts
 from ledger.cli.language import is_english
-from ledger.cli.opening import As, Json, actor, day, reading_ledger, recording
+from ledger.cli.opening import As, Json, option_date, parse_actor, reading_ledger, recording_ledger
 from ledger.cli.operating.first_sign_in import how_to_sign_in
 from ledger.cli.output_files import write_files
-from ledger.cli.pasting import pasteable
+from ledger.cli.pasting import pasteable_command
 from ledger.demo import write_example
 from ledger.desk.drafts.paper_files import FILE_BYTES, SentFile
-from ledger.desk.signing.papers import with_outdated
+from ledger.desk.signing.papers import with_outdated_notices
 from ledger.english.phrases import phrase
 from ledger.importing.season_files import season_load
-from ledger.importing.season_files.comparing import compare_summary
+from ledger.importing.season_files.summary_comparison import compare_summary
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both, join_messages
@@ -72,7 +72,7 @@ Dates = Annotated[
 Year = Annotated[
     int | None, typer.Option("--year", min=2000, max=2100, help="Năm của những ngày không ghi năm.")
 ]
-OfUnit = Annotated[
+UnitOption = Annotated[
     str | None, typer.Option("--unit", help="Mã đơn vị của bảng tự chấm không ghi tên đơn vị.")
 ]
 Choose = Annotated[
@@ -121,44 +121,55 @@ def act_command(
     try:
         action = action_named(name) if name else None
         if not action or wants_help:
-            page = help_of(action) if action else [context.get_help()] * wants_help
+            # The act's own help; without an act, this command's `--help` or the list of acts.
+            general_help = [context.get_help()] if wants_help and not action else []
+            page = help_of(action) if action else general_help
             say(join_messages("\n", page or list_of_acts()))
             return
         if who is None:
             raise typer.BadParameter(
                 phrase("thiếu tùy chọn '--as', như --as {clerk}", clerk=SAMPLE_CLERK)
             )
-        request = typed_request(action, fields or [], [*map(name_and_value, where or ())])
+        request = parse_command_line(action, fields or [], [*map(name_and_value, where or ())])
     except Invalid as invalid:
         raise typer.BadParameter(invalid.says) from None
     text = text_of(Path(request.file)) if request.file else request.body
-    locate_errors = partial(_at_lines, name=action.name, text=text) if request.file else at_options
+    locate_errors = (
+        partial(_with_line_numbers, name=action.name, text=text)
+        if request.file
+        else prefix_errors_with_options
+    )
     try:
         body = parse_strictly(action.body, text)
     except FaultyInput as faulty:
         say_faults(faulty, as_options=not request.file)
         if isinstance(faulty, PartlyRead):
-            _say_refused_besides(action.name, request.path, faulty, locate_errors, who)
+            _print_further_refusals(action.name, request.path, faulty, locate_errors, who)
         raise typer.Exit(2) from None
-    papers = [paper_file(Path(file), field) for field, file in map(name_and_value, attach or ())]
-    body = with_files(body, papers)
-    with recording() as ledger:
-        author, is_named = actor(who, ledger), request.file or dict(body)["on_behalf_of"]
-        only = None if is_named else only_body_to_name(ledger, action, author.role)
-        body = body.model_copy(update={"on_behalf_of": only}) if only else body
-        with _advising(ledger, action, request.path, body, author, locate_errors):
+    papers = [
+        read_attachment(Path(file), field) for field, file in map(name_and_value, attach or ())
+    ]
+    body = attach_files(body, papers)
+    with recording_ledger() as ledger:
+        author = parse_actor(who, ledger)
+        # If the role can act for only one organisation, `on_behalf_of` may be left out.
+        is_explicit = request.file or dict(body)["on_behalf_of"]
+        on_behalf_of = None if is_explicit else default_on_behalf_of(ledger, action, author.role)
+        if on_behalf_of:
+            body = body.model_copy(update={"on_behalf_of": on_behalf_of})
+        with _explaining_errors(ledger, action, request.path, body, author, locate_errors):
             receipt = submit(
                 ledger, action.name, request.path, body, papers, by=author, command=command
             )
         say_receipt(ledger, receipt)
-    if only:
-        say(tr("Đã ghi thay {body}, nơi duy nhất làm được việc này.", body=only))
+    if on_behalf_of:
+        say(tr("Đã ghi thay {body}, nơi duy nhất làm được việc này.", body=on_behalf_of))
     if steps := [*next_steps(action, request.path, receipt)]:
         say("\n  ".join([tr("Việc thường làm tiếp:"), *steps]))
 
 
 @contextmanager
-def _advising(
+def _explaining_errors(
     ledger: Ledger,
     action: Action,
     path: Mapping[str, str],
@@ -170,7 +181,7 @@ def _advising(
     try:
         yield
     except NotAllowed as denial:
-        command = partial(pasteable, *("--lang", "en") * is_english())
+        command = partial(pasteable_command, "--lang", "en") if is_english() else pasteable_command
         for line in remedies(ledger, action, path, body, actor, command):
             denial.add_note(line)
         raise locate_errors(denial) from None
@@ -193,20 +204,25 @@ def submit(
 
     `command` is the idempotency key.
     """
-    if not (papers or dry) or (command and ledger.journal.of_command(by.person, command)):
-        return with_outdated(ledger, body, put(ledger, name, path, body, by=by, command=command))
+    needs_rehearsal = papers or dry
+    # A retry of a recorded command needs none either: it gets the earlier receipt.
+    if not needs_rehearsal or (command and ledger.journal.events_of_command(by.person, command)):
+        return with_outdated_notices(
+            ledger, body, put(ledger, name, path, body, by=by, command=command)
+        )
+    # Rehearse as if the files were stored, then record only if the same events result (`marks`).
     storing = ledger.expecting(paper.sha256 for paper in papers)
     rehearsal = rehearse(storing, name, path, body, by=by)
     if dry:
         return Receipt(tuple(rehearsal.events), notices=tuple(rehearsal.notices))
     receipt = record_as_seen(
         storing, name, path, body, by=by, command=command, marks=rehearsal.marks,
-        extra_writes=[paper.storing for paper in papers],
+        extra_writes=[paper.store_statement for paper in papers],
     )  # fmt: skip
-    return with_outdated(ledger, body, receipt)
+    return with_outdated_notices(ledger, body, receipt)
 
 
-def with_files(body: BaseModel, papers: Sequence[SentFile]) -> BaseModel:
+def attach_files(body: BaseModel, papers: Sequence[SentFile]) -> BaseModel:
     """Return a copy of `body` whose documents refer to the attached files by hash.
 
     Raises BadParameter if a file's field holds no document, or one that has a file already.
@@ -216,7 +232,7 @@ def with_files(body: BaseModel, papers: Sequence[SentFile]) -> BaseModel:
     return body
 
 
-def paper_file(path: Path, field: str = "") -> SentFile:
+def read_attachment(path: Path, field: str = "") -> SentFile:
     """Read a file to attach. Raises BadParameter if the ledger does not accept such a file."""
     paper = SentFile(field, path.name, content_of(path, FILE_BYTES + 1))
     if paper.fault:
@@ -240,7 +256,7 @@ def _with_file(part: object, steps: Sequence[str], paper: SentFile) -> Any:  # n
     )
 
 
-def _say_refused_besides(
+def _print_further_refusals(
     name: str,
     path: Mapping[str, str],
     partly: PartlyRead,
@@ -249,8 +265,8 @@ def _say_refused_besides(
 ) -> None:
     """Dry-run the parseable part of an invalid body, and print any further refusals."""
     with reading_ledger(rehearsing=True) as ledger:
-        author = actor(actor_option, ledger)
-        refusal = refused_besides(ledger, name, path, partly.value, partly.unread, by=author)
+        author = parse_actor(actor_option, ledger)
+        refusal = further_errors(ledger, name, path, partly.value, partly.invalid_paths, by=author)
         if refusal:
             cite_refusal(ledger, refusal)
     if refusal:
@@ -258,11 +274,14 @@ def _say_refused_besides(
             complain(says)
 
 
-def _at_lines(answer: LedgerError, name: str, text: str) -> LedgerError:
+def _with_line_numbers(answer: LedgerError, name: str, text: str) -> LedgerError:
     """Return a refusal with the line of the file for each error."""
-    line_of, fields = lines_of(InputEntry(text, 1)), ACTIONS[name].body.model_fields
+    line_of = lines_of(InputEntry(text, 1))
+    fields = ACTIONS[name].body.model_fields
     answer.errors = tuple(
-        fault._replace(line=line_of(fault.path)) if {*fault.path[:1]} & {*fields} else fault
+        fault._replace(line=line_of(fault.path))
+        if fault.path and fault.path[0] in fields
+        else fault
         for fault in answer.errors
     )
     return answer
@@ -283,9 +302,12 @@ def say_receipt(ledger: Ledger, receipt: Receipt) -> None:
     if receipt.again:
         say(tr("đã ghi từ trước:"))
     position, recorded_at = ledger.journal.head()
-    wording = AnswerWords(ledger, Answer(as_of=CutTold(position=position, recorded_at=recorded_at)))
+    wording = AnswerFormatter(
+        ledger, Answer(as_of=CutTold(position=position, recorded_at=recorded_at))
+    )
     for recorded in receipt.events:
-        event, note = event_view(recorded), recorded.inserted_at and tr("[ghi muộn]")
+        event = event_view(recorded)
+        note = tr("[ghi muộn]") if recorded.inserted_at else None
         if event.corrects:
             if isinstance(recorded.facts, EnteredInError) or recorded.makes_room:
                 continue
@@ -312,7 +334,7 @@ def record_act(
 ) -> None:
     """Execute an act whose body has these fields, without those that are None, and print it."""
     body = ACTIONS[name].body(**{k: v for k, v in fields.items() if v is not None})
-    with _advising(ledger, ACTIONS[name], path, body, actor, lambda answer: answer):
+    with _explaining_errors(ledger, ACTIONS[name], path, body, actor, lambda answer: answer):
         say_receipt(ledger, put(ledger, name, path, body, by=actor))
 
 
@@ -327,7 +349,7 @@ def season_load_command(  # noqa: PLR0913, PLR0917 — its options
     decimal: Decimal = None,
     dates: Dates = None,
     year: Year = None,
-    unit: OfUnit = None,
+    unit: UnitOption = None,
     correct: Annotated[
         str | None,
         typer.Option(
@@ -341,9 +363,9 @@ def season_load_command(  # noqa: PLR0913, PLR0917 — its options
 ) -> None:
     """Nạp một năm thi đua từ tệp của cơ quan; có một lỗi thì không ghi gì."""
     choices = parse_choices(choose)
-    with recording() as ledger:
+    with recording_ledger() as ledger:
         summary = season_load(
-            ledger, directory, by=actor(who, ledger), on=day(on),
+            ledger, directory, by=parse_actor(who, ledger), on=option_date(on),
             answers=Answers(decimal, dates, str(year) if year else None, unit, choices),
             correcting=correct,
         )  # fmt: skip
@@ -409,9 +431,9 @@ def role_grant(
     to_day: Annotated[str | None, typer.Option("--to", help="Đến hết ngày.")] = None,
 ) -> None:
     """Giao vai trò cho một người."""
-    with recording() as ledger:
+    with recording_ledger() as ledger:
         record_act(
-            ledger, "role.grant", {"person": person}, actor(who, ledger),
+            ledger, "role.grant", {"person": person}, parse_actor(who, ledger),
             body=body, role=what, from_day=from_day, to_day=to_day,
         )  # fmt: skip
 
@@ -428,8 +450,8 @@ def role_end(
     reason: Annotated[str | None, typer.Option(help="Lý do.")] = None,
 ) -> None:
     """Kết thúc vai trò của một người."""
-    with recording() as ledger:
+    with recording_ledger() as ledger:
         record_act(
-            ledger, "role.end", {"person": person}, actor(who, ledger),
+            ledger, "role.end", {"person": person}, parse_actor(who, ledger),
             body=body, role=what, to_day=to_day, reason=reason,
         )  # fmt: skip

@@ -1,6 +1,6 @@
 """Demo data (dữ liệu mẫu): two seasons of six invented clusters, recorded by real commands.
 
-    places, tables -> directory                      an office's input files
+    places, tables -> season_files                   an office's input files
     persons                                          the people who issue the commands
     year, reviews, awards                            five of the clusters
     story, story_end                                 the sixth: seven wards, each a different case
@@ -11,7 +11,15 @@
 `examples/season`.
 """
 
-from ledger.demo.directory import write, write_example
-from ledger.demo.seeding import DemoSummary, demo_only, seed, seed_state, summary
+from ledger.demo.season_files import write, write_example
+from ledger.demo.seeding import DemoSummary, has_only_demo_data, seed, seed_state, summary
 
-__all__ = ["DemoSummary", "demo_only", "seed", "seed_state", "summary", "write", "write_example"]
+__all__ = [
+    "DemoSummary",
+    "has_only_demo_data",
+    "seed",
+    "seed_state",
+    "summary",
+    "write",
+    "write_example",
+]

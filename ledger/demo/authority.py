@@ -34,11 +34,11 @@ class KeyHolder(NamedTuple):
 
     @property
     def der(self) -> bytes:
-        """The certificate as a file."""
+        """The certificate in DER encoding."""
         return self.certificate.public_bytes(Encoding.DER)
 
     def for_pyhanko(self) -> tuple[Certificate, PrivateKeyInfo]:
-        """Return both in the types that pyHanko takes."""
+        """Return the certificate and the private key in the types that pyHanko takes."""
         key = self.key.private_bytes(Encoding.DER, PrivateFormat.PKCS8, NoEncryption())
         return Certificate.load(self.der), PrivateKeyInfo.load(key)
 
@@ -71,7 +71,7 @@ def new_key_holder(
 
 
 def timestamp_service(root: KeyHolder) -> KeyHolder:
-    """Return a holder that may stamp times."""
+    """Create a key and a certificate for signing timestamps, issued by `root`."""
     stamping = x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.TIME_STAMPING])
     return new_key_holder("Dấu thời gian giả định", root, stamping)
 

@@ -9,17 +9,17 @@ from decimal import Decimal
 from ledger.acts.scoring.agreement import Agreed, Determined
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import Scorecard
-from ledger.demo.cards import LATE, card_of, hold
-from ledger.demo.figures import self_scored
-from ledger.demo.persons import CITY, CLERK, SECRETARY, lead
+from ledger.demo.cards import LOWERED_LATE, card_stream, hold_meeting
+from ledger.demo.invented_scores import invent_self_scores
+from ledger.demo.persons import CITY, CLERK, SECRETARY, as_leader
 from ledger.demo.places import CLUSTERS, SEASON, DemoCluster
 from ledger.demo.steps import Decision, DemoSeeder, on, paper
-from ledger.demo.year import PAPERS
+from ledger.demo.year import REPRIMANDS_BY_MONTH
 from ledger.kernel.values import DocumentRef
 
-VERIFIED = CLUSTERS[:3]
+VERIFIED_CLUSTERS = CLUSTERS[:3]
 """The clusters whose figures the council has verified when the year ends."""
-FLAG, MERIT = Decimal(900), Decimal(850)
+FLAG_THRESHOLD, MERIT_THRESHOLD = Decimal(900), Decimal(850)
 """The totals that a unit must exceed to be nominated for each award."""
 
 
@@ -27,11 +27,13 @@ FLAG, MERIT = Decimal(900), Decimal(850)
 def preparatory_meetings(seeder: DemoSeeder) -> None:
     """Agree every card of a cluster (B.II.4)."""
     for cluster in CLUSTERS:
-        meeting = hold(seeder, cluster, MeetingKind.PREPARATORY, away=cluster.members[3].code)
+        meeting = hold_meeting(
+            seeder, cluster, MeetingKind.PREPARATORY, away=cluster.members[3].code
+        )
         seeder.put(
             "cluster.agree-scores",
             f"{SEASON}/{cluster.code}",
-            lead(cluster.head),
+            as_leader(cluster.head),
             meeting=meeting,
             cards=[Agreed(unit=member.code) for member in cluster.members],
         )
@@ -41,12 +43,12 @@ def preparatory_meetings(seeder: DemoSeeder) -> None:
 def verification(seeder: DemoSeeder) -> None:
     """Verify the figures of three clusters (B.II.3)."""
     document = paper("Biên bản thẩm định mẫu số 15/BB-HĐTĐKT ngày 23/12/2024")
-    for cluster in VERIFIED:
+    for cluster in VERIFIED_CLUSTERS:
         decisions: list[Decision] = [
-            (Scorecard, card_of(member.code), lambda card: card.verify(document=document))
+            (Scorecard, card_stream(member.code), lambda card: card.verify(document=document))
             for member in cluster.members
         ]
-        seeder.together(
+        seeder.put_together(
             "scorecard.verify", CLERK.actor(), decisions, season=SEASON, cluster=cluster.code
         )
 
@@ -55,12 +57,12 @@ def verification(seeder: DemoSeeder) -> None:
 def conferences(seeder: DemoSeeder) -> None:
     """Hold the year-end conferences and nominate (A.II.3.3)."""
     for cluster in CLUSTERS:
-        meeting = hold(seeder, cluster, MeetingKind.YEAREND)
+        meeting = hold_meeting(seeder, cluster, MeetingKind.YEAREND)
         for unit, level in nominations_of(cluster).items():
             seeder.put(
                 "award.nominate",
                 f"{SEASON}/{unit}",
-                lead(cluster.head),
+                as_leader(cluster.head),
                 level=level,
                 meeting=meeting,
             )
@@ -69,7 +71,7 @@ def conferences(seeder: DemoSeeder) -> None:
 @on("2024-12-26")
 def late_reprimand(seeder: DemoSeeder) -> None:
     """Let the council apply a reprimand that came after the cluster's lock; PM03 falls to 897."""
-    (late,) = PAPERS[12]
+    (late,) = REPRIMANDS_BY_MONTH[12]
     _determine(seeder, "PM03", "P.1", "-5", seen_points="0.00", document=late.document)
 
 
@@ -83,7 +85,7 @@ def council_moves_a_figure(seeder: DemoSeeder) -> None:
 @on("2024-12-30")
 def proposals(seeder: DemoSeeder) -> None:
     """Propose, as the council, what the verified clusters nominated."""
-    for cluster in VERIFIED:
+    for cluster in VERIFIED_CLUSTERS:
         for unit, level in nominations_of(cluster).items():
             seeder.put(
                 "award.propose",
@@ -97,7 +99,7 @@ def proposals(seeder: DemoSeeder) -> None:
 @on("2025-01-10")
 def decisions(seeder: DemoSeeder) -> None:
     """Grant, as the City, the awards it may grant; the Government's flag is passed on."""
-    for cluster in VERIFIED:
+    for cluster in VERIFIED_CLUSTERS:
         for unit, level in nominations_of(cluster).items():
             if level != "GOV_FLAG":
                 seeder.put(
@@ -118,21 +120,21 @@ def council_moves_a_figure_after_the_award(seeder: DemoSeeder) -> None:
 
 
 def nominations_of(cluster: DemoCluster) -> dict[str, str]:
-    """Return a cluster's nominations by unit: two flags, three merits, and flags for `LATE`."""
-    levels: dict[str, str] = {unit: "CITY_FLAG" for unit in LATE if cluster is CLUSTERS[0]}
+    """Return a cluster's nominations by unit: two flags, three merits, and `LOWERED_LATE` flags."""
+    levels: dict[str, str] = {unit: "CITY_FLAG" for unit in LOWERED_LATE if cluster is CLUSTERS[0]}
     ranking = sorted(cluster.members, key=lambda m: (-m.points, m.code))
-    flags = [m for m in ranking if m.points > FLAG and m.rating == "EXCELLENT"][:2]
+    flags = [m for m in ranking if m.points > FLAG_THRESHOLD and m.rating == "EXCELLENT"][:2]
     for place, member in enumerate(flags):
         top = "GOV_FLAG" if cluster is CLUSTERS[0] and not place else "CITY_FLAG"
         levels.setdefault(member.code, top)
-    rest = [m for m in ranking if m.points > MERIT and m.rating in {"EXCELLENT", "GOOD"}]
+    rest = [m for m in ranking if m.points > MERIT_THRESHOLD and m.rating in {"EXCELLENT", "GOOD"}]
     for member in [m for m in rest if m.code not in levels][:3]:
         levels[member.code] = "CITY_MERIT"
     return levels
 
 
 def proposed_level(unit: str, level: str) -> str:
-    """Return the award that the council proposes after changing the figure of a nominated unit."""
+    """Return the nominated `level`, but a merit for the two wards lowered before proposal."""
     return "CITY_MERIT" if unit in {"PM01", "PM03"} else level
 
 
@@ -147,7 +149,9 @@ def _determine(
 ) -> None:
     """Record a council decision that changes a criterion's points by `delta`."""
     member = next(m for m in CLUSTERS[0].members if m.code == unit)
-    before = Decimal(seen_points) if seen_points else self_scored(CLUSTERS[0], member)[criterion]
+    before = (
+        Decimal(seen_points) if seen_points else invent_self_scores(CLUSTERS[0], member)[criterion]
+    )
     seeder.put(
         "scorecard.determine",
         f"{SEASON}/{unit}",

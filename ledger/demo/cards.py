@@ -5,12 +5,12 @@ from typing import Any
 
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import Addressee, Scorecard
-from ledger.demo.persons import lead
+from ledger.demo.persons import as_leader
 from ledger.demo.places import COUNCIL, SEASON, DemoCluster, Member
 from ledger.demo.steps import Decision, DemoSeeder, paper
 from ledger.kernel.actors import Actor
 
-LATE = ("PM01", "PM02", "PM03")
+LOWERED_LATE = ("PM01", "PM02", "PM03")
 """Three wards that the council lowers late: before an award, after one, and for a reprimand."""
 _CODES = {
     MeetingKind.PREPARATORY: "TRU-BI",
@@ -20,15 +20,15 @@ _CODES = {
 }
 
 
-def hold(
+def hold_meeting(
     seeder: DemoSeeder, cluster: DemoCluster, kind: MeetingKind, away: str | None = None
 ) -> str:
-    """Record a meeting of a cluster by its Head, all members but one present; return its code."""
+    """Record a cluster's meeting with all members present except `away`; return its code."""
     code = f"{cluster.code}-{_CODES[kind]}"
     seeder.put(
         "meeting.hold",
         f"{seeder.season}/{code}",
-        lead(cluster.head),
+        as_leader(cluster.head),
         kind=kind,
         cluster=cluster.code,
         chair=cluster.head,
@@ -45,12 +45,12 @@ def addressees(cluster: DemoCluster) -> list[Addressee]:
     return [*units, Addressee(kind="COUNCIL", code=COUNCIL)]
 
 
-def card_of(unit: str, season: str = SEASON) -> str:
+def card_stream(unit: str, season: str = SEASON) -> str:
     """Return the stream of a unit's card."""
     return Scorecard.stream_id(season, unit)
 
 
-def on_cards(
+def apply_to_cards(
     seeder: DemoSeeder,
     name: str,
     cluster: DemoCluster,
@@ -59,8 +59,8 @@ def on_cards(
 ) -> None:
     """Apply decisions to every scorecard of a cluster in one transaction."""
     steps: list[Decision] = [
-        (Scorecard, card_of(member.code, seeder.season), decision)
+        (Scorecard, card_stream(member.code, seeder.season), decision)
         for member in cluster.members
         for decision in decisions(cluster, member)
     ]
-    seeder.together(name, actor, steps, season=seeder.season, cluster=cluster.code)
+    seeder.put_together(name, actor, steps, season=seeder.season, cluster=cluster.code)

@@ -1,7 +1,7 @@
 """Demo: each office's letterhead settings for generated documents, with invented signers."""
 
-from ledger.demo.persons import DISTRICT, SECRETARY, lead
-from ledger.demo.places import ALL, COUNCIL
+from ledger.demo.persons import DISTRICT, SECRETARY, as_leader
+from ledger.demo.places import ALL_CLUSTERS, COUNCIL
 from ledger.desk.signing import letterheads
 from ledger.exports.documents.office import OfficeSettings
 from ledger.ledger import Ledger
@@ -11,9 +11,9 @@ _SIGNERS = (
 )  # fmt: skip
 
 
-def type_letterheads(ledger: Ledger) -> None:
+def save_letterheads(ledger: Ledger) -> None:
     """Save the letterheads of the clusters, the council and the district; idempotent."""
-    for cluster, signer in zip(ALL, _SIGNERS, strict=True):
+    for cluster, signer in zip(ALL_CLUSTERS, _SIGNERS, strict=True):
         kind = "Cụm" if cluster.kind == "CUM" else "Khối"
         name = cluster.name.partition(", các")[0]
         settings = OfficeSettings(
@@ -25,7 +25,7 @@ def type_letterheads(ledger: Ledger) -> None:
             maker="Nguyễn Văn Mẫu",
             receivers=("Lưu: VT, TĐKT",),
         )
-        letterheads.save(ledger, cluster.code, settings, lead(cluster.head))
+        letterheads.save(ledger, cluster.code, settings, as_leader(cluster.head))
     council = OfficeSettings(
         symbol="HĐTĐKT",
         place="Mẫu",

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime, time, timedelta
 
-from ledger.demo.figures import stable_random
+from ledger.demo.invented_scores import stable_random
 from ledger.kernel.values import VIETNAM
 
 RECORDED_LATE = {
@@ -12,16 +12,17 @@ RECORDED_LATE = {
 }
 """From effective date to a later recording date, which precedes the demo's next dated step."""
 
-_MORNING, _LUNCH, _WORK, _EACH = 210 * 60, 120 * 60, 420 * 60, 4 * 60
+_MORNING, _LUNCH, _WORKDAY, _PER_ACT = 210 * 60, 120 * 60, 420 * 60, 4 * 60
 """Seconds: from 8:00 to 11:30, the break, a whole day's work, and one act."""
 
 
 def office_time(on: date, act: int) -> datetime:
-    """Return when the act with a number is recorded: in order, and within office hours.
+    """Return the recording time of a day's command number `act`: in order, within office hours.
 
     >>> f"{office_time(date(2024, 9, 10), 1):%d/%m}", f"{office_time(date(2024, 1, 3), 999):%H:%M}"
     ('15/10', '17:00')
     """
-    work_seconds = min(stable_random(90 * 60, on.isoformat()) + act * _EACH, _WORK)
+    work_seconds = min(stable_random(90 * 60, on.isoformat()) + act * _PER_ACT, _WORKDAY)
     opens = datetime.combine(RECORDED_LATE.get(on, on), time(8), VIETNAM)
-    return opens + timedelta(seconds=work_seconds + _LUNCH * (work_seconds > _MORNING))
+    break_seconds = _LUNCH if work_seconds > _MORNING else 0
+    return opens + timedelta(seconds=work_seconds + break_seconds)

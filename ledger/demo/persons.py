@@ -7,7 +7,7 @@ output of `make run`, and are in no event.
 from typing import NamedTuple
 
 from ledger.aggregates.body import BodyKind
-from ledger.demo.places import ALL, COUNCIL, STORY
+from ledger.demo.places import ALL_CLUSTERS, COUNCIL, STORY_CLUSTER
 from ledger.kernel.actors import Actor, Role
 
 STANDING = "PNV"
@@ -68,32 +68,33 @@ _LEADS = {"HEAD": "trưởng", "DEPUTY": "phó"}
 def _units() -> list[Person]:
     """Return a person for each Head, each Deputy, and every unit of the story."""
     persons = []
-    for cluster in ALL:
+    for cluster in ALL_CLUSTERS:
         for member in cluster.members:
             role = {cluster.head: "HEAD", cluster.deputy: "DEPUTY"}.get(member.code)
-            if role is None and cluster is not STORY:
+            if role is None and cluster is not STORY_CLUSTER:
                 continue
             kind_name = "Cụm" if cluster.kind == "CUM" else "Khối"
             leads = f", {kind_name} {_LEADS[role]} {cluster.code}" if role else ""
-            acting = ((f"{member.code}:{role}",) if role else ()) + (f"{member.code}:MEMBER",)
+            roles = (role, "MEMBER") if role else ("MEMBER",)
+            acting = tuple(f"{member.code}:{name}" for name in roles)
             person = f"p-{member.code.lower()}"
             persons.append(Person(person, f"Cán bộ TĐKT, {member.name}{leads}", acting))
     return persons
 
 
-OF_UNITS = {person.acting_as[-1].partition(":")[0]: person for person in _units()}
-"""The person of each unit, by the unit's code."""
-OF_OFFICES = (
+UNIT_PERSONS = {person.acting_as[-1].partition(":")[0]: person for person in _units()}
+"""By unit code: the person of each Head, each Deputy and each of the story's wards."""
+OFFICE_PERSONS = (
     CLERK, SECRETARY, OFFICER, FINANCE, INSPECTORATE, PARTY, PARTY_CHECK, DISTRICT, CITY, INSPECTOR,
     FEED,
 )  # fmt: skip
 
 
-def lead(unit: str) -> Actor:
+def as_leader(unit: str) -> Actor:
     """Return a unit's person, acting as Head or Deputy of its cluster."""
-    return OF_UNITS[unit].actor()
+    return UNIT_PERSONS[unit].actor()
 
 
-def member(unit: str) -> Actor:
+def as_member(unit: str) -> Actor:
     """Return a unit's person, acting as its member."""
-    return OF_UNITS[unit].actor(-1)
+    return UNIT_PERSONS[unit].actor(-1)

@@ -14,7 +14,7 @@ from importlib.resources import files
 from typing import NamedTuple
 
 SEASON = "2024"
-RUNNING = "NAM-NAY"
+RUNNING_SEASON = "NAM-NAY"
 """The season that is under way; its code is the same on whichever day it is loaded."""
 COUNCIL = "HDTDKT"
 DECISION = "Quyết định mẫu số 10/QĐ-UBND ngày 02/01/2024 của UBND Thành phố"
@@ -44,13 +44,13 @@ class DemoCriterion(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class DemoCluster:
-    """An invented cluster; `table` names its file of criteria, and `units` is its units' kind."""
+    """An invented cluster; `table` names its file of criteria; `head` and `deputy` are units."""
 
     code: str
     kind: str
     name: str
     table: str
-    units: str
+    unit_kind: str
     head: str
     deputy: str
     members: tuple[Member, ...]
@@ -73,12 +73,12 @@ def criteria(table: str) -> tuple[DemoCriterion, ...]:
     return tuple(DemoCriterion(**row) for row in csv.DictReader(text.splitlines()))
 
 
-STORY = DemoCluster(
+STORY_CLUSTER = DemoCluster(
     code="CUM-06",
     kind="CUM",
     name="Cụm thi đua số 6, các phường Mẫu A đến G",
     table="ward",
-    units="WARD",
+    unit_kind="WARD",
     head="PC",
     deputy="PB",
     members=(
@@ -93,6 +93,7 @@ STORY = DemoCluster(
 )
 """The seven wards whose year `story.py` tells; G sends no self-score."""
 
+# The twelve pairs of total and party rating that each cluster deals out to its units.
 _LEVELS = (
     ("972.50", EXCELLENT), ("958.00", EXCELLENT), ("941.25", EXCELLENT), ("931.00", GOOD),
     ("922.50", EXCELLENT), ("908.00", None), ("900.00", EXCELLENT), ("893.75", GOOD),
@@ -103,7 +104,7 @@ _FIXED = {
     "PM02": ("905.00", EXCELLENT),
     "PM03": ("902.00", EXCELLENT),
 }
-"""Three wards just above the flags' threshold, which the council later takes below it."""
+"""Three wards just above the threshold for a flag (an award); the council later lowers them."""
 _STEP = 5
 """Coprime to twelve, so that levels do not follow the order of names."""
 
@@ -138,6 +139,6 @@ CLUSTERS = (
         "KHOI-05", "Khối thi đua các trường THCS Mẫu", "school", "SCHOOL", "CS", "Trường THCS", 6
     ),
 )  # fmt: skip
-ALL = (*CLUSTERS, STORY)
-UNIT_NAMES = {member.code: member.name for cluster in ALL for member in cluster.members}
+ALL_CLUSTERS = (*CLUSTERS, STORY_CLUSTER)
+UNIT_NAMES = {member.code: member.name for cluster in ALL_CLUSTERS for member in cluster.members}
 """The name of each unit, for documents, which name no codes."""

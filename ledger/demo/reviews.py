@@ -6,15 +6,15 @@ from typing import Any
 
 from ledger.acts.scoring.adjustments import Adjusted
 from ledger.aggregates.scorecard import Conflicted, Scorecard
-from ledger.demo.cards import LATE, addressees, on_cards
-from ledger.demo.figures import self_scored, stable_random
-from ledger.demo.persons import CLERK, lead
+from ledger.demo.cards import LOWERED_LATE, addressees, apply_to_cards
+from ledger.demo.invented_scores import invent_self_scores, stable_random
+from ledger.demo.persons import CLERK, as_leader
 from ledger.demo.places import CLUSTERS, SEASON, DemoCluster, Member
 from ledger.demo.steps import DemoSeeder, on, paper
 
-LOWERED = 3
+LOWERED_ONE_IN = 3
 """About one unit in three has a criterion that its Head scores lower than the unit did."""
-ADJUSTED = 4
+ADJUSTED_ONE_IN = 4
 """About one unit in four has a criterion that is adjusted because of evidence."""
 
 
@@ -22,7 +22,9 @@ ADJUSTED = 4
 def reviews_opened(seeder: DemoSeeder) -> None:
     """Open the review of every card of a cluster."""
     for cluster in CLUSTERS:
-        on_cards(seeder, "scorecard.open-review", cluster, lead(cluster.head), opening_decisions)
+        apply_to_cards(
+            seeder, "scorecard.open-review", cluster, as_leader(cluster.head), opening_decisions
+        )
 
 
 def opening_decisions(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecard], Any]]:
@@ -34,25 +36,33 @@ def opening_decisions(_: DemoCluster, __: Member) -> Iterator[Callable[[Scorecar
 def heads_score(seeder: DemoSeeder) -> None:
     """Score the lines that the Head scores, sometimes lower than the unit did."""
     for cluster in CLUSTERS:
-        on_cards(seeder, "scorecard.score", cluster, lead(cluster.head), scored_by("HEAD"))
+        apply_to_cards(
+            seeder, "scorecard.score", cluster, as_leader(cluster.head), scoring_decisions("HEAD")
+        )
 
 
 @on("2024-12-12")
 def standing_body_scores(seeder: DemoSeeder) -> None:
     """Score the lines that the standing body scores, all as the units did."""
     for cluster in CLUSTERS:
-        on_cards(seeder, "scorecard.score", cluster, CLERK.actor(), scored_by("STANDING_BODY"))
+        apply_to_cards(
+            seeder, "scorecard.score", cluster, CLERK.actor(), scoring_decisions("STANDING_BODY")
+        )
 
 
-def scored_by(body: str) -> Callable[[DemoCluster, Member], Iterator[Callable[[Scorecard], Any]]]:
-    """Return the decisions that score the lines of one body."""
+def scoring_decisions(
+    body: str,
+) -> Callable[[DemoCluster, Member], Iterator[Callable[[Scorecard], Any]]]:
+    """Return a function that yields the decisions scoring a card's lines for `body`."""
 
     def decisions(cluster: DemoCluster, member: Member) -> Iterator[Callable[[Scorecard], Any]]:
         is_own_unit = body == "HEAD" and member.code == cluster.head
         leaves = [leaf.code for leaf in cluster.leaves if leaf.scored_by == body]
-        self_scores = self_scored(cluster, member)
+        self_scores = invent_self_scores(cluster, member)
         is_lowered = (
-            body == "HEAD" and member.code not in LATE and not stable_random(LOWERED, member.code)
+            body == "HEAD"
+            and member.code not in LOWERED_LATE
+            and not stable_random(LOWERED_ONE_IN, member.code)
         )
         for code in leaves:
             less = Decimal(1) if is_lowered and code == leaves[-1] else Decimal(0)
@@ -76,14 +86,14 @@ def adjustments(seeder: DemoSeeder) -> None:
         lines = [
             _lowering(cluster, member)
             for member in cluster.members
-            if member.code not in {*LATE, cluster.head}
-            and not stable_random(ADJUSTED, member.code, "lower")
+            if member.code not in {*LOWERED_LATE, cluster.head}
+            and not stable_random(ADJUSTED_ONE_IN, member.code, "lower")
         ]
         if lines:
             seeder.put(
                 "cluster.adjust",
                 f"{SEASON}/{cluster.code}",
-                lead(cluster.head),
+                as_leader(cluster.head),
                 lines=lines,
                 reason="Minh chứng chưa đủ so với điểm tự chấm",
                 documents=(paper(f"Biên bản rà soát của {cluster.name}"),),
@@ -93,7 +103,7 @@ def adjustments(seeder: DemoSeeder) -> None:
         seeder.put(
             "scorecard.apply-reprimand",
             f"{SEASON}/{unit}",
-            lead(cluster.head),
+            as_leader(cluster.head),
             batch=f"{SEASON}-06",
             document="205",
             criterion="P.2",
@@ -104,7 +114,7 @@ def adjustments(seeder: DemoSeeder) -> None:
 
 
 def _lowering(cluster: DemoCluster, member: Member) -> Adjusted:
-    self_scores = self_scored(cluster, member)
+    self_scores = invent_self_scores(cluster, member)
     graded_leaves = [c for c in cluster.leaves if c.type == "graded" and c.scored_by == "SELF"]
     leaf = graded_leaves[stable_random(len(graded_leaves), member.code, "which")]
     less = Decimal(2) + stable_random(4, member.code, "less")
@@ -116,8 +126,12 @@ def _lowering(cluster: DemoCluster, member: Member) -> Adjusted:
 def reviews_completed(seeder: DemoSeeder) -> None:
     """Complete the review of every card."""
     for cluster in CLUSTERS:
-        on_cards(
-            seeder, "scorecard.complete-review", cluster, lead(cluster.head), completing_decisions
+        apply_to_cards(
+            seeder,
+            "scorecard.complete-review",
+            cluster,
+            as_leader(cluster.head),
+            completing_decisions,
         )
 
 
@@ -136,7 +150,7 @@ def notices(seeder: DemoSeeder) -> None:
         seeder.put(
             "cluster.notify-results",
             f"{SEASON}/{cluster.code}",
-            lead(cluster.head),
+            as_leader(cluster.head),
             addressees=addressees(cluster),
             document=paper(f"Thông báo kết quả rà soát của {cluster.name}"),
         )

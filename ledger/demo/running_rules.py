@@ -8,7 +8,7 @@ import tomllib
 from datetime import date, timedelta
 
 from ledger.regulation_files.copies import examples
-from ledger.regulation_files.writing import to_toml
+from ledger.regulation_files.toml_writer import to_toml
 
 REGULATION = "quy-che-mau"
 EXAMPLE = "vi-du-phuong-2026"
@@ -26,7 +26,7 @@ _NAMES = {
 """The example's words, and those for the demo's bodies."""
 
 
-def span(loaded_on: date) -> tuple[date, date]:
+def season_span(loaded_on: date) -> tuple[date, date]:
     """Return the season's first and last day."""
     return loaded_on - timedelta(FIRST_DAY_AGO), loaded_on + timedelta(LAST_DAY_IN)
 
@@ -37,7 +37,7 @@ def years(loaded_on: date) -> str:
     >>> years(date(2026, 12, 26)), years(date(2026, 12, 10))
     ('2026-2027', '2026')
     """
-    return "-".join(dict.fromkeys(str(day.year) for day in span(loaded_on)))
+    return "-".join(dict.fromkeys(str(day.year) for day in season_span(loaded_on)))
 
 
 def regulation_text(loaded_on: date) -> str:
@@ -45,7 +45,7 @@ def regulation_text(loaded_on: date) -> str:
     text = examples()[EXAMPLE].replace("năm 2026", f"năm {years(loaded_on)}")
     for example_name, demo_name in _NAMES.items():
         text = text.replace(example_name, demo_name)
-    first, _ = span(loaded_on)
+    first, _ = season_span(loaded_on)
     tables = tomllib.loads(text)
     tables.update(id=REGULATION, valid_from=first)
     tables["paper"] |= {"date": first, "year": first.year}

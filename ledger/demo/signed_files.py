@@ -1,4 +1,4 @@
-"""Demo: the signed files of some papers, under an invented root that only its own ledger trusts."""
+"""Demo: signed PDFs, under an invented root certificate that only the demo ledger trusts."""
 
 import warnings
 from functools import cache
@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from ledger.demo.office_hours import office_time
 from ledger.demo.persons import ADMIN
-from ledger.demo.steps import PREFIX, DemoSeeder
+from ledger.demo.steps import COMMAND_PREFIX, DemoSeeder
 from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import Paragraph
 from ledger.exports.documents.printing import PDF, render_pdf
@@ -36,9 +36,11 @@ def with_signed_file(
     warnings.filterwarnings("ignore", "DSA is deprecated")  # pyHanko imports it
     from ledger.demo import authority  # noqa: PLC0415 — a service that only serves needs no pyHanko
 
-    number, day = printed_number(paper.printed), printed_day(paper.printed) or seeder.on
-    command = f"{PREFIX}.file.{number['number']}"
-    for file in seeder.ledger.column(_SENT, (actor.person, command)):  # before an interruption
+    number = printed_number(paper.printed)
+    day = printed_day(paper.printed) or seeder.on
+    command = f"{COMMAND_PREFIX}.file.{number['number']}"
+    # Reuse the file if an earlier, interrupted run already stored it.
+    for file in seeder.ledger.column(_SENT, (actor.person, command)):
         return paper.model_copy(update={"file": file})
     kind, _, symbol = number["symbol"].partition("-")
     settings = OfficeSettings(name=office, symbol=symbol, place="Mẫu", signer="Nguyễn Văn Mẫu")
@@ -59,6 +61,7 @@ def with_signed_file(
 
 @cache
 def _holders() -> tuple[KeyHolder, KeyHolder, KeyHolder]:
+    """Return the invented root authority, timestamp service and signer."""
     from ledger.demo.authority import new_key_holder, timestamp_service  # noqa: PLC0415 — likewise
 
     root = new_key_holder("Nơi cấp giả định")

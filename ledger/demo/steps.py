@@ -22,7 +22,7 @@ from ledger.kernel.events import Event, State
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 
-PREFIX = "demo"
+COMMAND_PREFIX = "demo"
 
 Decision = tuple[type[State], str, Callable[[Any], Event]]
 """The kind of a stream, its id, and the decision to make on it."""
@@ -44,10 +44,10 @@ def on(day: str) -> Callable[[Step], Step]:
 
 
 RUNNING_STEPS: dict[int, list[Step]] = {}
-"""The steps of the running season, by days before the day of loading; filled by `ago`."""
+"""The steps of the running season, by days before the day of loading; filled by `days_ago`."""
 
 
-def ago(days: int) -> Callable[[Step], Step]:
+def days_ago(days: int) -> Callable[[Step], Step]:
     """Register a step of the running season, at least one day before the day of loading."""
 
     def enter(step: Step) -> Step:
@@ -66,31 +66,31 @@ class DemoSeeder:
     _acts: int = field(default=0)
     season: str = SEASON
     loaded_on: date = date.min
-    """The day from which those of the running season are counted."""
+    """The day on which the demo is loaded; the running season's dates are relative to it."""
 
     def time(self) -> datetime:
-        """Return when the story records the current act."""
+        """Return the backdated recording time of the current act."""
         return office_time(self.on, self._acts)
 
-    def day(self, on: date) -> None:
+    def begin_day(self, on: date) -> None:
         """Begin a day; it must be later than the one before."""
         if on <= self.on:
             raise ValueError(f"{on} does not come after {self.on}")
         self.on, self._acts = on, 0
 
-    def command(self) -> str:
+    def next_command_id(self) -> str:
         """Return the command id of the day's next act."""
         self._acts += 1
-        return f"{PREFIX}.{self.on.isoformat()}.{self._acts:03d}"
+        return f"{COMMAND_PREFIX}.{self.on.isoformat()}.{self._acts:03d}"
 
     def put(self, name: str, codes: str, actor: Actor, /, **body: object) -> Receipt:
         """Execute an act; `codes` fills its path: `2024/PA` for season and unit."""
         action = ACTIONS[name]
         path = dict(zip(action.parameters, filter(None, codes.split("/")), strict=True))
         request = action.body(**{"on": self.on, **body})
-        return put(self.ledger, name, path, request, by=actor, command=self.command())
+        return put(self.ledger, name, path, request, by=actor, command=self.next_command_id())
 
-    def together(
+    def put_together(
         self, name: str, actor: Actor, decisions: Sequence[Decision], **scope_codes: str
     ) -> Receipt:
         """Make many decisions of one kind of act in one transaction, with that act's rights.
@@ -102,12 +102,14 @@ class DemoSeeder:
         mandate = Mandate(
             by=actor,
             on=self.on,
-            command=self.command(),
+            command=self.next_command_id(),
             regulation=scope.regulation,
             dated=True,
         )
-        content = canonical({"act": f"{PREFIX}.{name}", "streams": [d[1] for d in decisions]})
-        if first := journal.first_answer(mandate, content):
+        content = canonical(
+            {"act": f"{COMMAND_PREFIX}.{name}", "streams": [d[1] for d in decisions]}
+        )
+        if first := journal.original_receipt(mandate, content):
             return first
         require(self.ledger, action.says, action.clause, action.may, actor, self.on, scope)
         plan = Plan(journal.histories(list(dict.fromkeys(stream for _, stream, _ in decisions))))

@@ -10,34 +10,37 @@ from decimal import Decimal
 
 from ledger.aggregates.meeting import MeetingKind
 from ledger.aggregates.scorecard import LineNote, SelfScored
-from ledger.demo.cards import addressees, hold
-from ledger.demo.figures import Lines, self_scored
-from ledger.demo.persons import CLERK, INSPECTORATE, PARTY, SECRETARY, lead, member
-from ledger.demo.places import SEASON, STORY, UNIT_NAMES
+from ledger.demo.cards import addressees, hold_meeting
+from ledger.demo.invented_scores import Lines, invent_self_scores
+from ledger.demo.persons import CLERK, INSPECTORATE, PARTY, SECRETARY, as_leader, as_member
+from ledger.demo.places import SEASON, STORY_CLUSTER, UNIT_NAMES
 from ledger.demo.steps import DemoSeeder, on, paper
-from ledger.demo.year import organisation
+from ledger.demo.year import party_organisation_code
 
-A, B, C, D, E, F, G = (m.code for m in STORY.members)
-OF_CLUSTER = f"{SEASON}/{STORY.code}"
-HEAD = lead(STORY.head)
-SENT = (A, B, C, D, E, F)
+A, B, C, D, E, F, G = (m.code for m in STORY_CLUSTER.members)
+CLUSTER_PATH = f"{SEASON}/{STORY_CLUSTER.code}"
+HEAD = as_leader(STORY_CLUSTER.head)
+SUBMITTING_UNITS = (A, B, C, D, E, F)
 """Who sends a self-score; G does not."""
 
-GRADED = {A: {"II.4": Decimal(18)}}
+HEAD_SCORES = {A: {"II.4": Decimal(18)}}
 """Lines that the Head scores differently from the unit."""
 OPEN_LAND = "I.3"
 
 
-def card(unit: str) -> str:
+def card_path(unit: str) -> str:
     """Return the path of a unit's scorecard."""
     return f"{SEASON}/{unit}"
 
 
-def own(unit: str) -> Lines:
+def self_scores_of(unit: str) -> Lines:
     """Return a unit's self-score."""
-    of_unit = next(m for m in STORY.members if m.code == unit)
+    of_unit = next(m for m in STORY_CLUSTER.members if m.code == unit)
     keep = (OPEN_LAND, "II.4") if unit == A else ()
-    return {c: p.quantize(Decimal("0.01")) for c, p in self_scored(STORY, of_unit, keep).items()}
+    return {
+        criterion: points.quantize(Decimal("0.01"))
+        for criterion, points in invent_self_scores(STORY_CLUSTER, of_unit, keep).items()
+    }
 
 
 # The year
@@ -48,10 +51,10 @@ def signing_proposed(seeder: DemoSeeder) -> None:
     """Report the signing conference to the council (A.II.3.N-3)."""
     seeder.put(
         "meeting.propose",
-        f"{SEASON}/{STORY.code}-GIAO-UOC",
+        f"{SEASON}/{STORY_CLUSTER.code}-GIAO-UOC",
         HEAD,
         kind=MeetingKind.SIGNING,
-        cluster=STORY.code,
+        cluster=STORY_CLUSTER.code,
         on_day="2024-03-15",
         content="Ký giao ước thi đua, thông qua quy chế và bộ tiêu chí",
     )
@@ -61,20 +64,23 @@ def signing_proposed(seeder: DemoSeeder) -> None:
 def signing_agreed(seeder: DemoSeeder) -> None:
     """Agree to it, as the council."""
     seeder.put(
-        "meeting.concur", f"{SEASON}/{STORY.code}-GIAO-UOC", SECRETARY.actor(), on_day="2024-03-15"
+        "meeting.concur",
+        f"{SEASON}/{STORY_CLUSTER.code}-GIAO-UOC",
+        SECRETARY.actor(),
+        on_day="2024-03-15",
     )
 
 
 @on("2024-03-15")
 def signing(seeder: DemoSeeder) -> None:
     """Hold the signing conference within the first quarter (A.II.3.1)."""
-    hold(seeder, STORY, MeetingKind.SIGNING)
+    hold_meeting(seeder, STORY_CLUSTER, MeetingKind.SIGNING)
 
 
 @on("2024-07-18")
 def midyear(seeder: DemoSeeder) -> None:
     """Hold the mid-year conference before 30/7 (A.II.3.2); G stays away."""
-    hold(seeder, STORY, MeetingKind.MIDYEAR, away=G)
+    hold_meeting(seeder, STORY_CLUSTER, MeetingKind.MIDYEAR, away=G)
 
 
 # Ratings as of 30/11, provisional first
@@ -83,7 +89,7 @@ def midyear(seeder: DemoSeeder) -> None:
 @on("2024-11-30")
 def provisional_ratings(seeder: DemoSeeder) -> None:
     """Record the ratings: A's is provisional, the others official (C.4)."""
-    for of_unit in STORY.members:
+    for of_unit in STORY_CLUSTER.members:
         if of_unit.rating:
             _rate(
                 seeder, of_unit.code, of_unit.rating, "PROVISIONAL" if of_unit.code == A else None
@@ -101,7 +107,7 @@ def _rate(
 ) -> None:
     seeder.put(
         "party-rating.record",
-        f"{SEASON}/{organisation(unit)}",
+        f"{SEASON}/{party_organisation_code(unit)}",
         PARTY.actor(),
         level=level,
         status=status or "OFFICIAL",
@@ -119,14 +125,14 @@ def _rate(
 @on("2024-12-06")
 def self_scores(seeder: DemoSeeder) -> None:
     """Send the self-scores of six units; A gives itself 947.50."""
-    for unit in SENT:
-        lines = own(unit)
+    for unit in SUBMITTING_UNITS:
+        lines = self_scores_of(unit)
         evidence = (paper(f"Báo cáo tự chấm của {UNIT_NAMES[unit]}"),)
         note = "Chấm theo mức Hoàn thành tốt nhiệm vụ, chờ xếp loại chính thức"
         seeder.put(
             "scorecard.submit",
-            card(unit),
-            member(unit),
+            card_path(unit),
+            as_member(unit),
             lines=[
                 SelfScored(criterion=code, points=points, evidence=evidence if points else ())
                 for code, points in lines.items()
@@ -137,18 +143,18 @@ def self_scores(seeder: DemoSeeder) -> None:
 
 @on("2024-12-10")
 def a_missing_card_and_an_inspection(seeder: DemoSeeder) -> None:
-    """Record that G sent nothing; an inspection of B with signs of violation begins."""
-    for unit in SENT:
-        seeder.put("scorecard.open-review", card(unit), HEAD)
+    """Open the six reviews, record that G sent nothing, and open an inspection of B."""
+    for unit in SUBMITTING_UNITS:
+        seeder.put("scorecard.open-review", card_path(unit), HEAD)
     seeder.put(
         "scorecard.miss",
-        card(G),
+        card_path(G),
         HEAD,
         reason="Hết hạn theo quy chế, đã đôn đốc hai lần, đơn vị không gửi",
     )
     seeder.put(
         "conduct.open-inspection",
-        card(B),
+        card_path(B),
         INSPECTORATE.actor(),
         code="TT-01",
         body="Thanh tra quận Mẫu",
@@ -161,25 +167,25 @@ def a_missing_card_and_an_inspection(seeder: DemoSeeder) -> None:
 @on("2024-12-11")
 def head_scores(seeder: DemoSeeder) -> None:
     """Score the lines that the Head scores; A's reports get 18 instead of 20."""
-    for unit in SENT:
+    for unit in SUBMITTING_UNITS:
         _score(seeder, unit, "HEAD")
 
 
 @on("2024-12-12")
 def standing_body_scores(seeder: DemoSeeder) -> None:
     """Score the lines that the standing body scores, as the units did."""
-    for unit in SENT:
+    for unit in SUBMITTING_UNITS:
         _score(seeder, unit, "STANDING_BODY")
 
 
 def _score(seeder: DemoSeeder, unit: str, body: str) -> None:
-    scores = {**own(unit), **(GRADED.get(unit, {}) if body == "HEAD" else {})}
-    for leaf in STORY.leaves:
+    scores = {**self_scores_of(unit), **(HEAD_SCORES.get(unit, {}) if body == "HEAD" else {})}
+    for leaf in STORY_CLUSTER.leaves:
         if leaf.scored_by == body:
-            is_lowered = scores[leaf.code] != own(unit)[leaf.code]
+            is_lowered = scores[leaf.code] != self_scores_of(unit)[leaf.code]
             seeder.put(
                 "scorecard.score",
-                card(unit),
+                card_path(unit),
                 HEAD if body == "HEAD" else CLERK.actor(),
                 criterion=leaf.code,
                 points=scores[leaf.code],
@@ -192,7 +198,7 @@ def adjustments(seeder: DemoSeeder) -> None:
     """Lower A's I.3 because of evidence, apply November's reprimand to it; C lowers itself."""
     seeder.put(
         "scorecard.adjust",
-        card(A),
+        card_path(A),
         HEAD,
         criterion=OPEN_LAND,
         points="70",
@@ -203,7 +209,7 @@ def adjustments(seeder: DemoSeeder) -> None:
     )
     seeder.put(
         "scorecard.apply-reprimand",
-        card(A),
+        card_path(A),
         HEAD,
         batch=f"{SEASON}-11",
         document="412",
@@ -212,10 +218,10 @@ def adjustments(seeder: DemoSeeder) -> None:
         seen="0",
         with_deputy=True,
     )
-    before = own(C)["I.6"]
+    before = self_scores_of(C)["I.6"]
     seeder.put(
         "scorecard.adjust",
-        card(C),
+        card_path(C),
         HEAD,
         criterion="I.6",
         points=before - Decimal("0.50"),
@@ -228,8 +234,8 @@ def adjustments(seeder: DemoSeeder) -> None:
 @on("2024-12-16")
 def reviews_completed(seeder: DemoSeeder) -> None:
     """Complete the review of the six cards."""
-    for unit in SENT:
-        seeder.put("scorecard.complete-review", card(unit), HEAD, with_deputy=unit != C)
+    for unit in SUBMITTING_UNITS:
+        seeder.put("scorecard.complete-review", card_path(unit), HEAD, with_deputy=unit != C)
 
 
 @on("2024-12-18")
@@ -237,9 +243,9 @@ def notice(seeder: DemoSeeder) -> None:
     """Announce the results six days before the conference of 24/12: on time (B.II.2)."""
     seeder.put(
         "cluster.notify-results",
-        OF_CLUSTER,
+        CLUSTER_PATH,
         HEAD,
-        units=SENT,
-        addressees=addressees(STORY),
+        units=SUBMITTING_UNITS,
+        addressees=addressees(STORY_CLUSTER),
         document=paper("Thông báo mẫu số 06/TB-CTĐ ngày 18/12/2024"),
     )

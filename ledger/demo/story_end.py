@@ -9,16 +9,29 @@ merit or an emulation flag, from the City or the district.
 
 from decimal import Decimal
 
-from ledger.acts.disagreements.disputes import Decided
+from ledger.acts.disagreements.council_decisions import Decided
 from ledger.acts.scoring.agreement import Agreed
 from ledger.aggregates.award import Award
 from ledger.aggregates.dispute import Ballot
 from ledger.aggregates.meeting import MeetingKind
-from ledger.demo.cards import hold
-from ledger.demo.persons import CITY, CLERK, DISTRICT, INSPECTORATE, SECRETARY, member
-from ledger.demo.places import COUNCIL, SEASON, STORY
+from ledger.demo.cards import hold_meeting
+from ledger.demo.persons import CITY, CLERK, DISTRICT, INSPECTORATE, SECRETARY, as_member
+from ledger.demo.places import COUNCIL, SEASON, STORY_CLUSTER
 from ledger.demo.steps import DemoSeeder, on, paper
-from ledger.demo.story import HEAD, OF_CLUSTER, OPEN_LAND, SENT, A, B, C, D, E, F, G, card
+from ledger.demo.story import (
+    CLUSTER_PATH,
+    HEAD,
+    OPEN_LAND,
+    SUBMITTING_UNITS,
+    A,
+    B,
+    C,
+    D,
+    E,
+    F,
+    G,
+    card_path,
+)
 
 DISPUTE = "YK-01"
 
@@ -30,8 +43,8 @@ def disagreement(seeder: DemoSeeder) -> None:
     """Have ward A dispute criterion I.3, claiming 75 points instead of 70 (A.I.3)."""
     seeder.put(
         "dispute.raise",
-        OF_CLUSTER,
-        member(A),
+        CLUSTER_PATH,
+        as_member(A),
         code=DISPUTE,
         kind="SCORE",
         unit=A,
@@ -48,13 +61,13 @@ def preparatory_meeting(seeder: DemoSeeder) -> None:
 
     Ward A's criterion I.3 remains disputed (B.II.4, A.I.3).
     """
-    code = f"{STORY.code}-TRU-BI"
+    code = f"{STORY_CLUSTER.code}-TRU-BI"
     seeder.put(
         "meeting.hold",
         f"{SEASON}/{code}",
         HEAD,
         kind=MeetingKind.PREPARATORY,
-        cluster=STORY.code,
+        cluster=STORY_CLUSTER.code,
         chair=C,
         present=(A, B, C, D, E),
         standing_body_present=True,
@@ -66,13 +79,16 @@ def preparatory_meeting(seeder: DemoSeeder) -> None:
         HEAD,
         statement="Cụm giữ mức 70 vì còn một công trình chưa xử lý xong",
     )
-    seeder.put("dispute.reserve", f"{SEASON}/{DISPUTE}", member(A), meeting=code)
+    seeder.put("dispute.reserve", f"{SEASON}/{DISPUTE}", as_member(A), meeting=code)
     seeder.put(
         "cluster.agree-scores",
-        OF_CLUSTER,
+        CLUSTER_PATH,
         HEAD,
         meeting=code,
-        cards=[Agreed(unit=unit, unsettled=(OPEN_LAND,) if unit == A else ()) for unit in SENT],
+        cards=[
+            Agreed(unit=unit, unsettled=(OPEN_LAND,) if unit == A else ())
+            for unit in SUBMITTING_UNITS
+        ],
     )
 
 
@@ -119,7 +135,7 @@ def council_decision(seeder: DemoSeeder) -> None:
         "dispute.notify",
         f"{SEASON}/{DISPUTE}",
         HEAD,
-        addressees=[m.code for m in STORY.members],
+        addressees=[m.code for m in STORY_CLUSTER.members],
     )
 
 
@@ -129,25 +145,25 @@ def council_decision(seeder: DemoSeeder) -> None:
 @on("2024-12-24")
 def conference(seeder: DemoSeeder) -> None:
     """Hold the year-end conference and nominate five units (A.II.3.3)."""
-    meeting = hold(seeder, STORY, MeetingKind.YEAREND, away=G)
+    meeting = hold_meeting(seeder, STORY_CLUSTER, MeetingKind.YEAREND, away=G)
     levels = {A: "CITY_MERIT", B: "CITY_FLAG", C: "CITY_MERIT", D: "CITY_FLAG", E: "CITY_MERIT"}
     for unit, level in levels.items():
-        seeder.put("award.nominate", card(unit), HEAD, level=level, meeting=meeting)
+        seeder.put("award.nominate", card_path(unit), HEAD, level=level, meeting=meeting)
 
 
 @on("2024-12-26")
 def verification(seeder: DemoSeeder) -> None:
-    """Verify the undisputed scorecards; find E's shortcoming (B.II.3, B.III.1.2-3)."""
+    """Verify the scorecards of B to E; find E's shortcoming (B.II.3, B.III.1.2-3)."""
     for unit in (B, C, D, E):
         seeder.put(
             "scorecard.verify",
-            card(unit),
+            card_path(unit),
             CLERK.actor(),
             document=paper("Biên bản thẩm định mẫu số 16/BB-HĐTĐKT ngày 26/12/2024"),
         )
     seeder.put(
         "conduct.find-shortcoming",
-        card(E),
+        card_path(E),
         SECRETARY.actor(),
         code="HC-01",
         kind="LIMITATION",
@@ -161,7 +177,7 @@ def a_prosecution_and_a_departure(seeder: DemoSeeder) -> None:
     """Record that an official of D is prosecuted; let F leave by a decision of the City."""
     seeder.put(
         "conduct.record-prosecution",
-        card(D),
+        card_path(D),
         CLERK.actor(),
         on_behalf_of="CQDT",
         code="KT-01",
@@ -171,7 +187,7 @@ def a_prosecution_and_a_departure(seeder: DemoSeeder) -> None:
     )
     seeder.put(
         "cluster.leave",
-        STORY.code,
+        STORY_CLUSTER.code,
         CITY.actor(),
         unit=F,
         to_day="2024-12-29",
@@ -185,7 +201,7 @@ def proposals(seeder: DemoSeeder) -> None:
     for unit, level in ((A, "CITY_MERIT"), (C, "CITY_MERIT"), (E, "LOCAL_MERIT")):
         seeder.put(
             "award.propose",
-            card(unit),
+            card_path(unit),
             SECRETARY.actor(),
             level=level,
             document=paper("Tờ trình mẫu số 41/TTr-HĐTĐKT ngày 30/12/2024"),
@@ -197,7 +213,7 @@ def a_card_closed(seeder: DemoSeeder) -> None:
     """Close F's card: it is not assessed with the cluster it leaves."""
     seeder.put(
         "scorecard.close",
-        card(F),
+        card_path(F),
         CLERK.actor(),
         outcome="NOT_ASSESSED",
         reason="Đơn vị rời cụm theo quyết định của UBND Thành phố",
@@ -211,7 +227,7 @@ def decisions(seeder: DemoSeeder) -> None:
     for unit in (A, C):
         seeder.put(
             "award.decide",
-            card(unit),
+            card_path(unit),
             CITY.actor(),
             outcome="GRANTED",
             level="CITY_MERIT",
@@ -219,7 +235,7 @@ def decisions(seeder: DemoSeeder) -> None:
         )
     seeder.put(
         "award.decide",
-        card(E),
+        card_path(E),
         DISTRICT.actor(),
         outcome="GRANTED",
         level="LOCAL_MERIT",
@@ -232,7 +248,7 @@ def clean_conclusion(seeder: DemoSeeder) -> None:
     """Conclude the inspection of B without a violation."""
     seeder.put(
         "conduct.conclude-inspection",
-        f"{card(B)}/TT-01",
+        f"{card_path(B)}/TT-01",
         INSPECTORATE.actor(),
         outcome="CLEAN",
         document=paper("Kết luận mẫu số 05/KL-TTQ ngày 15/02/2025"),
@@ -244,7 +260,7 @@ def late_proposal(seeder: DemoSeeder) -> None:
     """Propose B's award, which was deferred while B was under inspection."""
     seeder.put(
         "award.propose",
-        card(B),
+        card_path(B),
         SECRETARY.actor(),
         level="CITY_FLAG",
         document=paper("Tờ trình bổ sung mẫu số 03/TTr-HĐTĐKT ngày 18/02/2025"),
@@ -254,10 +270,10 @@ def late_proposal(seeder: DemoSeeder) -> None:
 
 @on("2025-02-20")
 def names_of_persons(seeder: DemoSeeder) -> None:
-    """Store invented names for D's persons, and erase one of them by a lawful order."""
+    """Record a review of a second person of D, name both persons, and erase that name."""
     seeder.put(
         "conduct.record-deep-review",
-        card(D),
+        card_path(D),
         CLERK.actor(),
         on_behalf_of="UBKT",
         code="KDS-01",
@@ -284,7 +300,7 @@ def late_decision(seeder: DemoSeeder) -> None:
     """Grant B the flag of the City: the last act of the story."""
     seeder.put(
         "award.decide",
-        card(B),
+        card_path(B),
         CITY.actor(),
         outcome="GRANTED",
         level="CITY_FLAG",

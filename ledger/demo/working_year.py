@@ -1,24 +1,25 @@
 """Demo: what the clusters adopt, register, hold and report during the year (năm hoạt động mẫu).
 
-The story's cluster does everything, except G, which registers no model, is absent and gets
-reminders. The five others adopt their rules and send their two reports.
+`STORY_CLUSTER` (units A to G) does everything, except that G registers no model (an exemplary
+initiative), is absent and gets reminders. The five other clusters adopt their rules and send their
+two reports. `@on` schedules a step for a day. Codes such as A.II.2.3.a cite the regulation.
 """
 
 from collections.abc import Iterable
 
 from ledger.acts.working_year.meeting_details import UnitCame
 from ledger.aggregates.year import ClusterYear
-from ledger.demo.persons import CLERK, FINANCE, INSPECTORATE, OFFICER, SECRETARY, member
-from ledger.demo.persons import lead as led_by
-from ledger.demo.places import ALL, CLUSTERS, SEASON, STORY, UNIT_NAMES
+from ledger.demo.persons import CLERK, FINANCE, INSPECTORATE, OFFICER, SECRETARY, as_member
+from ledger.demo.persons import as_leader as led_by
+from ledger.demo.places import ALL_CLUSTERS, CLUSTERS, SEASON, STORY_CLUSTER, UNIT_NAMES
 from ledger.demo.steps import DemoSeeder, on, paper
-from ledger.demo.story import HEAD, OF_CLUSTER, A, B, C, D, E, F, G, card
-from ledger.rulebook.sessions import AgendaItem, Part
+from ledger.demo.story import CLUSTER_PATH, HEAD, A, B, C, D, E, F, G, card_path
+from ledger.rulebook.meeting_requirements import AgendaItem, DelegateKind
 
 SIGNING, MIDYEAR, YEAREND, PREPARATORY = (
-    f"{STORY.code}-{what}" for what in ("GIAO-UOC", "SO-KET", "TONG-KET", "TRU-BI")
+    f"{STORY_CLUSTER.code}-{what}" for what in ("GIAO-UOC", "SO-KET", "TONG-KET", "TRU-BI")
 )
-BOTH: tuple[Part, ...] = ("LEADER", "SECTION")
+BOTH_DELEGATES: tuple[DelegateKind, ...] = ("LEADER", "SECTION")
 MODELS = {
     A: ("MODEL", "Tuyến phố xanh, sạch, đẹp"),
     B: ("MODEL", "Một cửa không chờ"),
@@ -39,8 +40,8 @@ def models(seeder: DemoSeeder) -> None:
     for unit, (kind, title) in MODELS.items():
         seeder.put(
             "year.register-model",
-            OF_CLUSTER,
-            member(unit),
+            CLUSTER_PATH,
+            as_member(unit),
             kind=kind,
             title=title,
             sent_to=("HEAD",) if unit == E else ("COUNCIL", "HEAD"),
@@ -53,7 +54,7 @@ def reminded_of_models(seeder: DemoSeeder) -> None:
     """Remind G, as the standing body, that January has passed (C.2-1)."""
     seeder.put(
         "year.remind",
-        OF_CLUSTER,
+        CLUSTER_PATH,
         CLERK.actor(),
         duty="MODELS",
         units=(G,),
@@ -68,13 +69,13 @@ def opinions(seeder: DemoSeeder) -> None:
         (A, "REGULATION", "Đề nghị ghi rõ hạn gửi điểm tự chấm trong quy chế"),
         (D, "SCALE", "Đề nghị tăng điểm giải phóng mặt bằng"),
     ):
-        seeder.put("year.give-opinion", OF_CLUSTER, member(unit), about=topic, content=content)
+        seeder.put("year.give-opinion", CLUSTER_PATH, as_member(unit), about=topic, content=content)
 
 
 @on("2024-03-15")
 def papers(seeder: DemoSeeder) -> None:
     """Adopt rules and programme and sign the pledge at the conference (A.II.1.1, A.II.1.2)."""
-    units = tuple(m.code for m in STORY.members)
+    units = tuple(m.code for m in STORY_CLUSTER.members)
     for kind, citation in (
         ("REGULATION", "Quy chế mẫu số 01/QC-CTĐ ngày 15/03/2024"),
         ("PROGRAMME", "Chương trình mẫu số 02/CTr-CTĐ ngày 15/03/2024"),
@@ -82,7 +83,7 @@ def papers(seeder: DemoSeeder) -> None:
     ):
         seeder.put(
             "year.adopt-document",
-            OF_CLUSTER,
+            CLUSTER_PATH,
             HEAD,
             kind=kind,
             document=paper(citation),
@@ -91,7 +92,10 @@ def papers(seeder: DemoSeeder) -> None:
             self_score_due="2024-12-06" if kind == "REGULATION" else None,
         )
     _record_attendance(
-        seeder, SIGNING, {unit: BOTH for unit in units if unit != F} | {F: ("SECTION",)}, wrong=(F,)
+        seeder,
+        SIGNING,
+        {unit: BOTH_DELEGATES for unit in units if unit != F} | {F: ("SECTION",)},
+        wrong=(F,),
     )
     _record_agenda(
         seeder,
@@ -126,7 +130,7 @@ def plan(seeder: DemoSeeder) -> None:
     """Adopt the cluster's plan for the year, at no meeting."""
     seeder.put(
         "year.adopt-document",
-        OF_CLUSTER,
+        CLUSTER_PATH,
         HEAD,
         kind="PLAN",
         document=paper("Kế hoạch mẫu số 03/KH-CTĐ ngày 10/04/2024"),
@@ -138,7 +142,7 @@ def activity(seeder: DemoSeeder) -> None:
     """Hold an activity that the council asked for; G is absent (A.II.3.N-1)."""
     seeder.put(
         "year.hold-activity",
-        OF_CLUSTER,
+        CLUSTER_PATH,
         HEAD,
         title="Tham quan, học tập mô hình tuyến phố xanh",
         took_part=(A, B, C, D, E, F),
@@ -150,13 +154,13 @@ def activity(seeder: DemoSeeder) -> None:
 @on("2024-05-22")
 def urge_late_units(seeder: DemoSeeder) -> None:
     """Urge G, by the Head's helper section, to take part (A.II.2.4.b)."""
-    seeder.put("year.urge", OF_CLUSTER, HEAD, duty="ATTENDANCE", units=(G,))
+    seeder.put("year.urge", CLUSTER_PATH, HEAD, duty="ATTENDANCE", units=(G,))
 
 
 @on("2024-06-28")
 def reminded_of_the_midyear(seeder: DemoSeeder) -> None:
     """Remind the cluster, as the standing body, of the mid-year conference (C.2-1)."""
-    seeder.put("year.remind", OF_CLUSTER, CLERK.actor(), duty="MIDYEAR")
+    seeder.put("year.remind", CLUSTER_PATH, CLERK.actor(), duty="MIDYEAR")
 
 
 # The mid-year conference: proposed for one day, held on another at the council's request
@@ -197,12 +201,12 @@ def midyear_agreed(seeder: DemoSeeder) -> None:
 @on("2024-07-18")
 def midyear_details(seeder: DemoSeeder) -> None:
     """Record attendance and agenda; the host sends no leader (A.II.3.2.b, A.II.3.2.c-2)."""
-    delegates: dict[str, tuple[Part, ...]] = dict.fromkeys((A, B, D, E, F), ("SECTION",))
-    _record_attendance(seeder, MIDYEAR, {**delegates, C: BOTH, G: ()}, wrong=(D,))
+    delegates: dict[str, tuple[DelegateKind, ...]] = dict.fromkeys((A, B, D, E, F), ("SECTION",))
+    _record_attendance(seeder, MIDYEAR, {**delegates, C: BOTH_DELEGATES, G: ()}, wrong=(D,))
     seeder.put(
         "meeting.explain-absence",
         f"{SEASON}/{MIDYEAR}",
-        member(G),
+        as_member(G),
         reason="Lãnh đạo và cán bộ phụ trách cùng trực phòng, chống bão",
     )
     _record_agenda(
@@ -213,8 +217,8 @@ def midyear_details(seeder: DemoSeeder) -> None:
     )
     seeder.put(
         "year.introduce-model",
-        OF_CLUSTER,
-        member(B),
+        CLUSTER_PATH,
+        as_member(B),
         model=_model_position(seeder, A),
         meeting=MIDYEAR,
     )
@@ -233,15 +237,15 @@ def half_year_reports(seeder: DemoSeeder) -> None:
 def spread(seeder: DemoSeeder) -> None:
     """Spread A's model to B and E (A.II.1.3)."""
     seeder.put(
-        "year.spread-model", OF_CLUSTER, HEAD, model=_model_position(seeder, A), units=(B, E)
+        "year.spread-model", CLUSTER_PATH, HEAD, model=_model_position(seeder, A), units=(B, E)
     )
 
 
 @on("2024-12-02")
 def urged_to_score(seeder: DemoSeeder) -> None:
     """Urge all units to send their self-scores by the date in the rules."""
-    units = tuple(m.code for m in STORY.members)
-    seeder.put("year.urge", OF_CLUSTER, HEAD, duty="SELF_SCORE", units=units)
+    units = tuple(m.code for m in STORY_CLUSTER.members)
+    seeder.put("year.urge", CLUSTER_PATH, HEAD, duty="SELF_SCORE", units=units)
 
 
 @on("2024-12-04")
@@ -254,7 +258,7 @@ def evidence(seeder: DemoSeeder) -> None:
     ):
         seeder.put(
             "evidence.provide",
-            card(unit),
+            card_path(unit),
             person.actor(),
             subject=subject,
             criterion=criterion,
@@ -265,7 +269,7 @@ def evidence(seeder: DemoSeeder) -> None:
 @on("2024-12-07")
 def urged_once_more(seeder: DemoSeeder) -> None:
     """Urge G again."""
-    seeder.put("year.urge", OF_CLUSTER, HEAD, duty="SELF_SCORE", units=(G,))
+    seeder.put("year.urge", CLUSTER_PATH, HEAD, duty="SELF_SCORE", units=(G,))
 
 
 @on("2024-12-20")
@@ -273,7 +277,7 @@ def appraisal(seeder: DemoSeeder) -> None:
     """Appraise the achievements of five units with the council (A.II.2.1.c)."""
     seeder.put(
         "year.appraise",
-        OF_CLUSTER,
+        CLUSTER_PATH,
         HEAD,
         units=(A, B, C, D, E),
         bodies=("TCKH", "TTQ"),
@@ -286,7 +290,7 @@ def agreed_scores_reported(seeder: DemoSeeder) -> None:
     """Report the agreed scores before the year-end conference (A.II.3.N-3)."""
     seeder.put(
         "year.report-agreed-scores",
-        OF_CLUSTER,
+        CLUSTER_PATH,
         HEAD,
         meeting=PREPARATORY,
         document=paper("Báo cáo mẫu số 09/BC-CTĐ ngày 22/12/2024"),
@@ -296,7 +300,7 @@ def agreed_scores_reported(seeder: DemoSeeder) -> None:
 @on("2024-12-24")
 def yearend_details(seeder: DemoSeeder) -> None:
     """Record attendance and agenda of the year-end conference (A.II.3.3.b, A.II.3.3.c-2)."""
-    _record_attendance(seeder, YEAREND, dict.fromkeys((A, B, C, D, E, F), BOTH) | {G: ()})
+    _record_attendance(seeder, YEAREND, dict.fromkeys((A, B, C, D, E, F), BOTH_DELEGATES) | {G: ()})
     _record_agenda(
         seeder,
         YEAREND,
@@ -329,14 +333,17 @@ def _propose(seeder: DemoSeeder, day: str) -> None:
         f"{SEASON}/{MIDYEAR}",
         HEAD,
         kind="MIDYEAR",
-        cluster=STORY.code,
+        cluster=STORY_CLUSTER.code,
         on_day=day,
         content="Sơ kết công tác thi đua 6 tháng đầu năm",
     )
 
 
 def _record_attendance(
-    seeder: DemoSeeder, meeting: str, came: dict[str, tuple[Part, ...]], wrong: tuple[str, ...] = ()
+    seeder: DemoSeeder,
+    meeting: str,
+    came: dict[str, tuple[DelegateKind, ...]],
+    wrong: tuple[str, ...] = (),
 ) -> None:
     """Record who attended: units without delegates were absent, `wrong` sent the wrong ones."""
     seeder.put(
@@ -361,7 +368,7 @@ def _record_agenda(
 
 def _model_position(seeder: DemoSeeder, unit: str) -> int:
     """Return the position of the event that registered a unit's model."""
-    history = seeder.ledger.journal.history(ClusterYear.stream_id(SEASON, STORY.code))
+    history = seeder.ledger.journal.history(ClusterYear.stream_id(SEASON, STORY_CLUSTER.code))
     return next(
         event.position
         for event in history
@@ -370,7 +377,7 @@ def _model_position(seeder: DemoSeeder, unit: str) -> int:
 
 
 def _report(seeder: DemoSeeder, period: str) -> None:
-    for cluster in ALL:
+    for cluster in ALL_CLUSTERS:
         seeder.put(
             "year.report",
             f"{SEASON}/{cluster.code}",

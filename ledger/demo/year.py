@@ -1,4 +1,8 @@
-"""Demo: January to November: bodies, files, persons, monthly reprimands, party ratings."""
+"""Demo data for January to November 2024: organisations, roles, reprimands and party ratings.
+
+`@on(day)` registers a function as the demo's step for that day. `seeder.put(command, path, actor,
+...)` runs a command. The "files" are generated import files that describe the season.
+"""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -7,9 +11,9 @@ from typing import Any
 
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.reprimand import ReprimandDocument
-from ledger.demo.directory import write
-from ledger.demo.persons import ADMIN, CLERK, OF_OFFICES, OF_UNITS, OFFICER, OFFICES, PARTY
-from ledger.demo.places import ALL, CLUSTERS, SEASON, UNIT_NAMES, Member
+from ledger.demo.persons import ADMIN, CLERK, OFFICE_PERSONS, OFFICER, OFFICES, PARTY, UNIT_PERSONS
+from ledger.demo.places import ALL_CLUSTERS, CLUSTERS, SEASON, UNIT_NAMES, Member
+from ledger.demo.season_files import write
 from ledger.demo.steps import Decision, DemoSeeder, on, paper
 from ledger.importing.season_files import season_load
 from ledger.kernel.actors import Actor
@@ -19,7 +23,7 @@ from ledger.kernel.actors import Actor
 
 @on("2024-01-03")
 def offices(seeder: DemoSeeder) -> None:
-    """Let the standing body act, and register the bodies and who acts for them."""
+    """Register the offices, and grant their persons' roles, the standing body's first."""
     admin = ADMIN.actor()
     _grant(seeder, admin, CLERK.id, CLERK.acting_as)
     for office in OFFICES:
@@ -32,7 +36,7 @@ def offices(seeder: DemoSeeder) -> None:
             kind=office.kind,
             from_day=seeder.on,
         )
-    for person in OF_OFFICES:
+    for person in OFFICE_PERSONS:
         if person is not CLERK:
             _grant(seeder, admin, person.id, person.acting_as)
 
@@ -45,8 +49,8 @@ def files(seeder: DemoSeeder) -> None:
 
 @on("2024-01-08")
 def persons(seeder: DemoSeeder) -> None:
-    """Link persons to their units; the Head of a cluster is also a member."""
-    for person in OF_UNITS.values():
+    """Grant each unit's person the member role, also those of Heads and Deputies."""
+    for person in UNIT_PERSONS.values():
         _grant(seeder, ADMIN.actor(), person.id, person.acting_as[-1:])
 
 
@@ -54,16 +58,16 @@ def persons(seeder: DemoSeeder) -> None:
 def organisations(seeder: DemoSeeder) -> None:
     """Register every unit's own party organisation."""
     decisions: list[Decision] = []
-    for member in (m for cluster in ALL for m in cluster.members):
-        stream = PartyOrganisation.stream_id(organisation(member.code))
+    for member in (m for cluster in ALL_CLUSTERS for m in cluster.members):
+        stream = PartyOrganisation.stream_id(party_organisation_code(member.code))
         decisions += [
             (PartyOrganisation, stream, _registration(seeder, member)),
             (PartyOrganisation, stream, _covering(seeder, member)),
         ]
-    seeder.together("party-organisation.register", PARTY.actor(), decisions)
+    seeder.put_together("party-organisation.register", PARTY.actor(), decisions)
 
 
-def organisation(unit: str) -> str:
+def party_organisation_code(unit: str) -> str:
     """Return the code of a unit's own party organisation."""
     return f"TCD-{unit}"
 
@@ -85,7 +89,9 @@ def _grant(seeder: DemoSeeder, admin: Actor, person: str, acting_as: tuple[str, 
 def _load(seeder: DemoSeeder, *, self_scores: bool) -> None:
     with TemporaryDirectory() as directory:
         files = write(Path(directory), self_scores=self_scores)
-        season_load(seeder.ledger, files, by=CLERK.actor(), on=seeder.on, command=seeder.command())
+        season_load(
+            seeder.ledger, files, by=CLERK.actor(), on=seeder.on, command=seeder.next_command_id()
+        )
 
 
 # The months: reprimands and reminders; September's batch is missing
@@ -93,7 +99,7 @@ def _load(seeder: DemoSeeder, *, self_scores: bool) -> None:
 
 def _batch(month: int) -> Callable[[DemoSeeder], None]:
     def forward(seeder: DemoSeeder) -> None:
-        papers = PAPERS.get(month, ())
+        papers = REPRIMANDS_BY_MONTH.get(month, ())
         seeder.put(
             "reprimand.forward",
             f"{SEASON}/{SEASON}-{month:02d}",
@@ -117,7 +123,7 @@ def _reprimand(code: str, kind: str, day: str, *units: str) -> ReprimandDocument
     return ReprimandDocument(code=code, document=document, kind=kind, units=units)  # type: ignore[arg-type]
 
 
-PAPERS = {
+REPRIMANDS_BY_MONTH = {
     6: (_reprimand("205", "NHAC_NHO", "2024-06-11", "PM05", "TH03"),),
     11: (_reprimand("412", "PHE_BINH", "2024-11-12", "PA"),),
     12: (_reprimand("436", "PHE_BINH", "2024-11-28", "PM03"),),
@@ -136,7 +142,7 @@ def ratings(seeder: DemoSeeder) -> None:
         if member.rating:
             seeder.put(
                 "party-rating.record",
-                f"{SEASON}/{organisation(member.code)}",
+                f"{SEASON}/{party_organisation_code(member.code)}",
                 PARTY.actor(),
                 level=member.rating,
                 status="OFFICIAL",

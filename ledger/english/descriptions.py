@@ -35,15 +35,15 @@ def _sentence(text: str) -> str:
         return _NAMED_CODE.sub(lambda match: f"{match[1]}: {english(match[2])}", text)
     sentence = " ".join(text.split())
     # A text stands once in the catalogue, whether or not a full stop follows it.
-    return english(sentence.removesuffix(".")) + "." * sentence.endswith(".")
+    full_stop = "." if sentence.endswith(".") else ""
+    return english(sentence.removesuffix(".")) + full_stop
 
 
 def _is_vietnamese(text: str) -> bool:
     """Return whether a sentence is Vietnamese. An English one may have Vietnamese terms."""
     unquoted_text = _QUOTED.sub("", text)
-    return bool(_VIETNAMESE_LETTER.search(unquoted_text)) and not _ENGLISH_WORD.search(
-        unquoted_text
-    )
+    has_accents = bool(_VIETNAMESE_LETTER.search(unquoted_text))
+    return has_accents and not _ENGLISH_WORD.search(unquoted_text)
 
 
 def in_english(schema: Any, name: str = "") -> Any:  # noqa: ANN401 — any JSON

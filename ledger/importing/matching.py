@@ -1,9 +1,9 @@
 """Match the rows of an imported file with what the ledger has, and classify each row.
 
-A fact is something that the ledger has recorded, such as one adjustment. Every importer
-describes its rows and the facts as values by label. `pair` finds the fact of a row even if
+A fact is something that the ledger has recorded, such as one adjustment. Every importer describes
+its rows and the facts as values by label. `pair_rows_with_facts` finds the fact of a row even if
 its identifying cells were corrected. `compare` classifies the rows as same, changed or new.
-If ledger and file disagree and neither is plainly newer, `goes_by_file` asks the user.
+If ledger and file disagree and neither is plainly newer, `ask_if_files_are_right` asks the user.
 A load is one import of a folder; an act is a command that somebody ran.
 """
 
@@ -16,14 +16,14 @@ from typing import NamedTuple
 from unicodedata import normalize
 
 from ledger.acts.policy import SEASON_LOAD
-from ledger.aggregates.paper import number_of, same_paper
+from ledger.aggregates.document_register import is_same_document, normalised_number
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.kernel.values import DocumentRef, printed_day, viet, viet_day
 from ledger.projections.entry_keys import LOAD
-from ledger.tables.candidates import NO, YES, FileReading, choose
+from ledger.tables.choice_questions import NO, YES, FileReading, choose
 from ledger.tables.faults import FileFault
-from ledger.tables.headings import plain
+from ledger.tables.headings import normalised_text
 
 Values = Mapping[str, object]
 """A row's or a fact's values by label. A value that either side lacks is not compared."""
@@ -32,7 +32,7 @@ NUMBER, DAY_LABEL, ISSUER = "số", "ngày", "nơi ban hành"
 """The labels of a document's number, day and issuer."""
 UNSTATED = "không ghi"
 """Stands for a recorded value that is empty, and that a row may contradict."""
-BY_FILE = "chon-theo-tep"
+FILES_OR_LEDGER_KEY = "chon-theo-tep"
 """The key of the question whether the files or the ledger are right."""
 
 
@@ -45,43 +45,45 @@ class ValueMismatch(NamedTuple):
 
 
 @dataclass
-class SortedRows[K: Hashable]:
+class ClassifiedRows[K: Hashable]:
     """The keys of a file's rows, sorted by how they relate to the ledger.
 
     Attributes:
-        former: The rows that repeat a voided or corrected version of their fact, and not a valid
-            one. They are in none of the other sets.
+        matching_voided: The rows that repeat a voided or corrected version of their fact, and not
+            a valid one. They are in none of the other sets.
         differences: For each row whose fact is recorded, the values that differ.
     """
 
     same: set[K] = field(default_factory=set)
     changed: set[K] = field(default_factory=set)
     added: set[K] = field(default_factory=set)
-    former: set[K] = field(default_factory=set)
+    matching_voided: set[K] = field(default_factory=set)
     differences: dict[K, list[ValueMismatch]] = field(default_factory=dict)
 
 
 def compare[K: Hashable](
     rows: Mapping[K, Values], recorded: Mapping[K, Values], void: Iterable[tuple[K, Values]] = ()
-) -> SortedRows[K]:
+) -> ClassifiedRows[K]:
     """Compare rows with the valid facts of the same keys, and with the `void` versions of facts."""
     versions = defaultdict[K, list[Values]](list)
     for key, version in void:
         versions[key].append(version)
-    sorted_rows = SortedRows[K]()
+    sorted_rows = ClassifiedRows[K]()
     for key, row in rows.items():
         if key in recorded:
             sorted_rows.differences[key] = differences(recorded[key], row)
         if sorted_rows.differences.get(key) == []:
             sorted_rows.same.add(key)
         elif any(not differences(version, row) for version in versions[key]):
-            sorted_rows.former.add(key)
+            sorted_rows.matching_voided.add(key)
+        elif key in recorded:
+            sorted_rows.changed.add(key)
         else:
-            (sorted_rows.changed if key in recorded else sorted_rows.added).add(key)
+            sorted_rows.added.add(key)
     return sorted_rows
 
 
-def pair[K: Hashable, F: Hashable](
+def pair_rows_with_facts[K: Hashable, F: Hashable](
     rows: Mapping[K, Sequence[Hashable]], facts: Mapping[F, Sequence[Hashable]]
 ) -> dict[K, F]:
     """Pair rows and facts, each at most once, by the marks (match keys) that they share.
@@ -89,7 +91,7 @@ def pair[K: Hashable, F: Hashable](
     Each lists its marks from the strongest to the weakest; None matches nothing. All first
     marks are tried before any second one, so a weak match never takes another row's fact.
 
-    >>> pair({"new": [1, "x"], "kept": [2, "x"]}, {"a": [2, "x"], "b": [3, "x"]})
+    >>> pair_rows_with_facts({"new": [1, "x"], "kept": [2, "x"]}, {"a": [2, "x"], "b": [3, "x"]})
     {'kept': 'a', 'new': 'b'}
     """
     pairs: dict[K, F] = {}
@@ -124,7 +126,7 @@ def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:
     if not (isinstance(recorded_value, DocumentRef) and isinstance(row_value, DocumentRef)):
         yield value
         return
-    if number_of(row_value) not in {"", number_of(recorded_value)}:
+    if normalised_number(row_value) not in {"", normalised_number(recorded_value)}:
         old, new = (
             f"{paper.number}/{paper.symbol}" if paper.number else paper.printed
             for paper in (recorded_value, row_value)
@@ -140,7 +142,7 @@ def _parts(value: ValueMismatch) -> Iterator[ValueMismatch]:
 
 def same_issuer(document: DocumentRef, other: DocumentRef) -> bool:
     """Return whether two documents may have one issuer, however it is spelt or shortened."""
-    return same_paper(
+    return is_same_document(
         *(DocumentRef(printed="?", issuer=paper.issuer) for paper in (document, other))
     )
 
@@ -156,7 +158,7 @@ def as_text(value: object) -> str:
 
 def document_name(document: DocumentRef) -> str:
     """Return what identifies a document however it is cited: its number, or else its title."""
-    return number_of(document) or plain(document.printed)
+    return normalised_number(document) or normalised_text(document.printed)
 
 
 def day_of(paper: DocumentRef) -> date | None:
@@ -174,14 +176,16 @@ def was_loaded(event: AnyRecorded) -> bool:
     return event.correlation == LOAD or (event.command or "").startswith(f"{SEASON_LOAD.act}.")
 
 
-def goes_by_file(reading: FileReading, fault: FileFault, correcting: str | None) -> bool | None:
+def ask_if_files_are_right(
+    reading: FileReading, fault: FileFault, correcting: str | None
+) -> bool | None:
     """Ask the user whether the files (True) or the ledger (False) are right.
 
     Going by the files voids what they no longer list, and records again what was voided. It
     needs the reason `correcting`. If the answer or that reason is missing, this adds a fault
     to `reading` and returns None.
     """
-    if not correcting and (BY_FILE, YES) in reading.answers.chosen:
+    if not correcting and (FILES_OR_LEDGER_KEY, YES) in reading.answers.chosen:
         remedy = both("nạp lại kèm lý do thay (--correct)", "--correct REASON, to go by the files")
         reading.faults.append(fault._replace(accepts=remedy))
         return None
@@ -190,7 +194,7 @@ def goes_by_file(reading: FileReading, fault: FileFault, correcting: str | None)
         NO: both("sổ đúng, giữ như đã ghi", "keep what the ledger has"),
     }
     question = both("Tệp hay sổ đúng?", "Are the files right, or the ledger?")
-    answer = choose(reading, fault, question, answers, BY_FILE)
+    answer = choose(reading, fault, question, answers, FILES_OR_LEDGER_KEY)
     return None if answer is None else answer == YES
 
 

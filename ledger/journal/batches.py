@@ -241,7 +241,8 @@ class BatchRunner:
                 )
             else:
                 self.succeeded_at, self.error = time.monotonic(), None
-                wait = 0.0 if step and step[0] < step[1] else self._every
+                position, head = step or (0, 0)
+                wait = 0.0 if position < head else self._every
 
     def _step(self) -> tuple[int, int] | None:
         """Process one batch, and return the position reached and the journal's head.
@@ -250,7 +251,7 @@ class BatchRunner:
         """
         view, application = self.projection.view, self.application
         log, recorder = application.name, application.recorder
-        read_page = partial(page_after, recorder.datastore, recorder.checked)
+        read_page = partial(page_after, recorder.datastore, recorder.checked_reads)
         with self._one_at_a_time, self._transaction() as cursor:
             if not view.elected(cursor, log):
                 return None

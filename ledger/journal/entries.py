@@ -1,8 +1,11 @@
-"""Signed entries (mục ký), written in the same transaction as their events.
+"""Sign an entry (mục ký) for each event, so that changing or removing an event can be detected.
 
-An entry commits to one event's bytes. Its hash, the leaf, goes into the transparency log and into
-the stream's next entry, so each stream is a hash chain. A stream's random key hides its id in the
-entries. A promise is a line in a file outside the database that says an event was confirmed.
+An entry commits to one event's bytes and is written in the same transaction. Its hash, the leaf,
+goes into the transparency log and into the stream's next entry, so each stream is a hash chain.
+Two kinds of key occur: the application key signs, and each stream's random key hides the stream's
+id, which entries show only as an HMAC (`oid`). Changes of the application key are events in the
+log's own stream. A promise is a line in a file outside the database that says an event was
+confirmed, so that a database which has lost events is noticed.
 
 An entry is signed while holding the append lock, when position, time and stored bytes are final. It
 also needs the stream's key and the leaf of the stream's last entry, which are read in the same
@@ -15,13 +18,14 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection, Cursor
 
-from ledger.aggregates.log import STREAM, AppKeyRecovered
+from ledger.aggregates.log import LOG_STREAM, AppKeyRecovered
 from ledger.journal.checking.checked_reads import CheckedReads
-from ledger.journal.checking.known_keys import KeysMoved, KeyUnknown, KnownSigner, signer
+from ledger.journal.checking.known_keys import KeysChanged, KeyUnknown, KnownSigner, choose_signer
+from ledger.journal.event_rows import Row
 from ledger.journal.mapper import Stored
 from ledger.journal.statements import Write, columns, insert_statement
 from ledger.kernel.events import AnyRecorded
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
     commitment_to,
@@ -32,8 +36,6 @@ from ledger.proofs.signing.entry import (
 )
 from ledger.proofs.signing.keys import AppKey, Keyring, KeyUnusable
 from ledger.proofs.signing.promises import Promises
-
-Row = tuple[Any, ...]
 
 
 class EntriesNotBegun(Exception):
@@ -47,7 +49,7 @@ class ChainEnd(NamedTuple):
     leaf: bytes | None
 
 
-class Made(NamedTuple):
+class NewEntries(NamedTuple):
     """The rows of new entries, and the keys of new streams."""
 
     entries: list[tuple[int, bytes, bytes]]
@@ -79,38 +81,39 @@ class SignedEntries:
         ledger does not know may announce itself. With `former`, a ledger restored to a point before
         its key was changed may be signed with the old key.
         """
-        self._given = key
+        self._configured_key = key
         self.promises = promises
         self._keyring, self._recovers, self._former = keyring, recovers, former
         self._signer: KnownSigner | None = None
-        self._held: dict[str, AppKey] = {}
+        self._keys_in_memory: dict[str, AppKey] = {}
         """The keys that the ledger has accepted, by id, kept in case their files are lost."""
 
-    def ready(self) -> None:
+    def expect_ready(self) -> None:
         """Check, before a transaction begins, that entries can be signed and promised.
 
         Raises KeyUnusable or PromisesBroken if they cannot; then nothing may be recorded.
         """
         self.key  # noqa: B018 — raises if there is no key
         if self.promises:
-            self.promises.ready()
+            self.promises.ensure_writable()
 
-    def promise(self, new_entries: Made) -> None:
+    def promise(self, new_entries: NewEntries) -> None:
         """Write promises for entries that are recorded."""
         current = self._signer
-        if (
-            current
-            and current.only
-            and new_entries.entries
-            and new_entries.entries[0][0] == current.only
-        ):
-            self._signer = current._replace(only=None)
+        if current and current.only_position and new_entries.entries:
+            first_position, _entry, _leaf = new_entries.entries[0]
+            # Once the one append for which this key was admitted is recorded, lift the restriction.
+            if first_position == current.only_position:
+                self._signer = current._replace(only_position=None)
         if self.promises:
             self.promises.promise((position, leaf) for position, _, leaf in new_entries.entries)
 
     @property
     def key(self) -> AppKey:
-        """Return the key. Raises KeyUnusable, like the function that returns it."""
+        """The key that the ledger accepted or, if not known yet, the first local one.
+
+        Raises KeyUnusable if there is none.
+        """
         current = self._signer  # another thread may clear it meanwhile
         return current.key if current else self._local_keys()[0]
 
@@ -120,9 +123,9 @@ class SignedEntries:
         A service whose key file was lost while it runs can still sign the event that announces a
         new key.
         """
-        in_memory = [*self._held.values()]
+        in_memory = [*self._keys_in_memory.values()]
         try:
-            return [self._given(), *in_memory]
+            return [self._configured_key(), *in_memory]
         except KeyUnusable:
             if in_memory:
                 return in_memory
@@ -130,9 +133,12 @@ class SignedEntries:
 
     def available_keys(self) -> list[AppKey]:
         """Return all application keys that this process has, also those that do not sign now."""
-        return [*self._held.values(), *(self._keyring.readable_apps() if self._keyring else ())]
+        return [
+            *self._keys_in_memory.values(),
+            *(self._keyring.readable_apps() if self._keyring else ()),
+        ]
 
-    def know(self, connection: Connection[Any], *, again: bool = False) -> AppKey:
+    def accepted_key(self, connection: Connection[Any], *, again: bool = False) -> AppKey:
         """Return the key that the ledger accepts; read the journal if it is not known yet.
 
         With `again`, read the journal in any case. Raises KeyUnknown if the accepted key is not
@@ -145,8 +151,8 @@ class SignedEntries:
             self._signer = current = self._find_signer(connection)
         return current.key
 
-    def hold(self, connection: Connection[Any]) -> AppKey:
-        """Return the accepted key and keep it in memory, though nothing is recorded."""
+    def hold_key(self, connection: Connection[Any]) -> AppKey:
+        """Look up the accepted key and keep it in memory, in case its file is lost."""
         return self._find_signer(connection).key
 
     def _find_signer(self, connection: Connection[Any]) -> KnownSigner:
@@ -158,40 +164,45 @@ class SignedEntries:
         """
         local_keys, ring = self._local_keys(), self._keyring
         if ring:
-            local_keys += [*ring.waiting(), *(ring.former() if self._former else ())]
-        # The application's stored public keys let `signer` accept a key replaced by hand.
+            local_keys += [*ring.prepared_keys(), *(ring.former_keys() if self._former else ())]
+        # The application's stored public keys let `choose_signer` accept a key replaced by hand.
         public_keys = ring.published_apps() if ring else ()
         try:
-            current = signer(connection, local_keys, {key.key_id.hex() for key in public_keys})
+            current = choose_signer(
+                connection, local_keys, {key.key_id.hex() for key in public_keys}
+            )
         except KeyUnknown:
             if not self._recovers:
                 raise
             return KnownSigner(local_keys[0], version=_UNKNOWN)
-        self._held[current.key.k] = current.key
+        self._keys_in_memory[current.key.k] = current.key
         return current
 
     def begin(self, position: int) -> None:
-        """Use the key for the first entries of a ledger, while holding the append lock."""
-        self._signer = KnownSigner(self._given(), version=0, only=position)
+        """Admit the configured key for a ledger's first signed append; hold the append lock."""
+        self._signer = KnownSigner(self._configured_key(), version=0, only_position=position)
 
     def _expect_known(self, version: int, rows: Sequence[Stored]) -> AppKey:
-        """Return the signing key; raise KeysMoved if it must be looked up again.
+        """Return the signing key; raise KeysChanged if it must be looked up again.
 
         `version` is the version of the log's stream, as read under the append lock.
         """
         current = self._signer
+        # A key that the ledger does not know may only sign an append that begins by announcing it.
         if current and current.version == _UNKNOWN and rows[0].topic == AppKeyRecovered.topic:
             return current.key
         if (
             current is None
             or current.version != version
-            or current.only not in {None, rows[0].position}
+            or current.only_position not in {None, rows[0].position}
         ):
             self._signer = None
-            raise KeysMoved
+            raise KeysChanged
         return current.key
 
-    def look(self, cursor: Cursor[Row], before: Mapping[str, Sequence[AnyRecorded]]) -> None:
+    def read_chain_ends(
+        self, cursor: Cursor[Row], before: Mapping[str, Sequence[AnyRecorded]]
+    ) -> None:
         """Read, right after taking the lock, the end of each stream's chain of entries.
 
         `before` is each stream's history. If a stream has grown since, its version number makes the
@@ -209,7 +220,7 @@ class SignedEntries:
         before: Mapping[str, Sequence[AnyRecorded]],
         checked_reads: CheckedReads,
     ) -> None:
-        """Check what `look` has read, before new entries link to it. Raises Damaged."""
+        """Check what `read_chain_ends` has read, before new entries link to it. Raises Damaged."""
         if cursor.pgresult is None:
             return
         for stream, key, leaf, entry, has_entries, _ in cursor.fetchall():
@@ -217,37 +228,41 @@ class SignedEntries:
                 checked_reads.expect_link(cursor.connection, history[-1], entry, leaf, key)
             elif key and not cursor.connection.execute(_HAS_EVENTS, (stream,)).fetchone():
                 checked_reads.refuse_deleted(stream)  # only a stream that had events has a key
-        cursor.scroll(0, "absolute")
+        cursor.scroll(0, "absolute")  # rewind: `sign_new` reads the same rows
 
-    def made(self, cursor: Cursor[Row], rows: Sequence[Stored]) -> Made:
-        """Return the entries of events about to be written, using what `look` has read.
+    def sign_new(self, cursor: Cursor[Row], rows: Sequence[Stored]) -> NewEntries:
+        """Return the entries of events about to be written, using what `read_chain_ends` has read.
 
-        Raises EntriesNotBegun, KeysMoved, or PromisesLost.
+        Raises EntriesNotBegun, KeysChanged, or PromisesLost.
         """
         if self.promises:
             self.promises.expect_after(rows[0].position)
         links: dict[str, ChainEnd] = {}
-        new: list[tuple[str, bytes]] = []
+        generated_keys: list[tuple[str, bytes]] = []
         chain_ends = cursor.fetchall()
-        for stream, key, leaf, _, has_entries, _ in chain_ends:
+        for stream, stored_key, leaf, _, has_entries, _ in chain_ends:
             if not has_entries and rows[0].position > 1:
                 raise EntriesNotBegun
-            if key is None:
-                new.append((stream, secrets.token_bytes(HASH_BYTES)))
-            links[stream] = ChainEnd(new[-1][1] if key is None else bytes(key), leaf)
-        app_key = self._expect_known(chain_ends[0][-1], rows)
+            if stored_key is None:
+                key = secrets.token_bytes(HASH_BYTES)
+                generated_keys.append((stream, key))
+            else:
+                key = bytes(stored_key)
+            links[stream] = ChainEnd(key, leaf)
+        *_, log_version = chain_ends[0]  # the same in every row
+        app_key = self._expect_known(log_version, rows)
         written_streams = {row.stream for row in rows}  # an act may have decided on no event
-        new_keys = [(stream, key) for stream, key in new if stream in written_streams]
-        return Made(self.chained(links, rows, app_key), new_keys)
+        new_keys = [(stream, key) for stream, key in generated_keys if stream in written_streams]
+        return NewEntries(self.chained(links, rows, app_key), new_keys)
 
-    def older(self, pages: Iterable[Sequence[Stored]]) -> Iterator[Made]:
+    def sign_existing(self, pages: Iterable[Sequence[Stored]]) -> Iterator[NewEntries]:
         """Sign an old ledger's events from the first on, and yield the entries page by page."""
         links: dict[str, ChainEnd] = {}
         for rows in pages:
             streams = dict.fromkeys(row.stream for row in rows if row.stream not in links)
             new = [(stream, secrets.token_bytes(HASH_BYTES)) for stream in streams]
             links.update({stream: ChainEnd(key, None) for stream, key in new})
-            yield Made(self.chained(links, rows), new)
+            yield NewEntries(self.chained(links, rows), new)
 
     def chained(
         self, links: dict[str, ChainEnd], rows: Iterable[Stored], app_key: AppKey | None = None
@@ -280,15 +295,16 @@ class SignedEntries:
 _UNKNOWN = -1
 """The version for a key that the ledger does not know; no stream ever has it."""
 
-# One row for each stream. If the first event has an entry, all events have one. The version of the
-# log's stream shows whether a key was replaced since this process last read the journal.
+# One row for each stream `s`, whose last event is at `s.last`: (stream, its key, last leaf, last
+# entry, has_entries, log_version). If the first event has an entry, all events have one. The log's
+# version shows whether a key was replaced since this process last read the journal.
 _LOOK = (
     "select s.stream, (select k.key from ledger.stream_keys k where k.stream = s.stream),"
     " (select e.leaf from ledger.entries e where e.position = s.last),"
     " (select e.entry from ledger.entries e where e.position = s.last),"
     " exists (select from ledger.entries where position = 1),"
     " (select coalesce(max(originator_version), 0) from ledger.events"
-    f" where originator_id = '{STREAM}')"
+    f" where originator_id = '{LOG_STREAM}')"
     " from {} s (stream, last)"
 )
 # The server plans the statement for one stream only once. It plans the one for many streams each

@@ -14,7 +14,7 @@ from psycopg import Connection
 from ledger.journal.beside.accounts import IssuerAccount, accounts_deletion, all_accounts
 from ledger.journal.server.connecting import connect
 
-REWRITTEN = (
+TABLES_TO_REWRITE = (
     "ledger.erasable", "ledger.commands", "ledger.names", "ledger.earlier_names", "ledger.accounts",
     "ledger.local_accounts", "desk.sessions", "desk.guesses", "desk.known_browsers", "desk.forms",
     "desk.saves", "desk.uploads", "desk.letters", "desk.without_letters", "desk.letterheads",
@@ -31,6 +31,7 @@ _SAMPLES = """
     select pg_clear_attribute_stats(schemaname, tablename, attname, inherited) from pg_stats
      where schemaname || '.' || tablename = any(%s)
 """
+# Finds sessions and replication slots that can still see rows from before a transaction.
 _OLDER_READERS = """
     select from (select backend_xid from pg_stat_activity
                  union all select xmin from pg_replication_slots
@@ -42,6 +43,8 @@ _PARTS = """
     select coalesce(sum(ledger.erase(ordered)), 0)
       from (select distinct ordered from ledger.erasures) orders
 """
+# Clears each name whose last event is its erasure. `0` sorts right after `/`, so the range of
+# stream ids is a prefix match.
 _NAMES = """
     with latest as (
         select distinct on (council, person) e.topic,
@@ -66,7 +69,7 @@ _HAS = (
 )
 
 
-class Erased(NamedTuple):
+class ErasureCounts(NamedTuple):
     """How many parts of events, names and accounts were erased again."""
 
     parts: int
@@ -74,17 +77,17 @@ class Erased(NamedTuple):
     accounts: int = 0
 
 
-def reapply(owner: str, warn: Callable[[str], object] = lambda _: None) -> Erased:
+def reapply_erasures(owner: str, warn: Callable[[str], object] = lambda _: None) -> ErasureCounts:
     """Apply every recorded order again, then rewrite the tables' files, locking each in turn.
 
     A rewrite keeps the rows that an older transaction can see; `warn` is called if there is one.
     """
-    tables = ", ".join(REWRITTEN)
+    tables = ", ".join(TABLES_TO_REWRITE)
     with connect(owner) as connection:
         counts = erase_again(connection)
     with connect(owner, autocommit=True) as connection:
         if connection.info.server_version >= _CLEARS_SAMPLES:
-            connection.execute(_SAMPLES, ([*REWRITTEN],))
+            connection.execute(_SAMPLES, ([*TABLES_TO_REWRITE],))
         connection.execute(f"analyze {tables}")  # the planner's samples have names too
         [now] = connection.execute("select pg_current_xact_id()::xid::text")
         for _ in range(_WAIT_SECONDS * 10):
@@ -97,7 +100,7 @@ def reapply(owner: str, warn: Callable[[str], object] = lambda _: None) -> Erase
     return counts
 
 
-def erase_again(connection: Connection[Any]) -> Erased:
+def erase_again(connection: Connection[Any]) -> ErasureCounts:
     """Apply every recorded order again, in the connection's transaction.
 
     A ledger from a release without such orders has none.
@@ -115,4 +118,4 @@ def erase_again(connection: Connection[Any]) -> Erased:
             account for account in all_accounts(connection) if account.mark in unlinked_marks
         ]
         connection.execute(*accounts_deletion(to_erase))
-    return Erased(int(parts), names, len(to_erase))
+    return ErasureCounts(int(parts), names, len(to_erase))

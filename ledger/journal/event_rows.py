@@ -11,7 +11,7 @@ from psycopg.rows import tuple_row
 
 Row = tuple[Any, ...]
 
-FEW = 2
+MOST_SINGLE_PARAMETERS = 2
 """Up to this many streams are passed as single parameters; more are passed as a list."""
 
 COLUMNS = "topic, state, originator_id, notification_id"
@@ -23,17 +23,17 @@ SALT_AND_ENTRY = (
 )
 """The entry is empty if it is missing, and null if the ledger has no entries at all."""
 
-PLAIN = f"select {COLUMNS} from ledger.events e "
-EACH = (
-    PLAIN + "where originator_id = any(%s) and notification_id <= %s"
+SELECT_EVENTS = f"select {COLUMNS} from ledger.events e "
+SELECT_STREAMS = (
+    SELECT_EVENTS + "where originator_id = any(%s) and notification_id <= %s"
     " order by originator_id, originator_version"
 )
 _WITH_ERASABLE = "left join ledger.erasable x on x.position = e.notification_id "
-WHOLE = f"select {_COLUMNS_WITH_TEXT} from ledger.events e {_WITH_ERASABLE}"
-WITH_ENTRIES = f"select {COLUMNS}, {SALT_AND_ENTRY} from ledger.events "
+SELECT_WITH_ERASABLE = f"select {_COLUMNS_WITH_TEXT} from ledger.events e {_WITH_ERASABLE}"
+SELECT_WITH_ENTRIES = f"select {COLUMNS}, {SALT_AND_ENTRY} from ledger.events "
 BEGINNING = "timestamptz '2000-01-01T00:00:00Z'"
 """The time for position 0, before the first event."""
-MOMENT = (
+SELECT_HEAD_AND_TIME = (
     f"select h.position, coalesce(e.recorded_at, {BEGINNING}) from ledger.head h"
     " left join ledger.events e on e.notification_id = coalesce(%s::bigint, h.position)"
 )
@@ -69,7 +69,7 @@ def last_position(connection: Connection[Any]) -> int:
 
 
 @cache
-def up_to(*, whole: bool, few: int) -> str:
+def select_up_to(*, whole: bool, few: int) -> str:
     """Return SQL that selects the events of some streams up to a position.
 
     `few` is the number of streams passed as single parameters, or 0 if they are passed as a

@@ -14,26 +14,26 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 
 
-class OfThisHistory[T]:
+class HistoryBoundCache[T]:
     """A cache of values derived from events, which is emptied when the history is replaced."""
 
     def __init__(self, history: Callable[[], int]) -> None:
         """Take a function that returns a counter, which changes when history is replaced."""
         self._history = history
-        self._kept: tuple[int, dict[str, T]] = history(), {}
+        self._cache: tuple[int, dict[str, T]] = history(), {}
 
-    def now(self) -> dict[str, T]:
+    def current(self) -> dict[str, T]:
         """Return the cache. Call this before reading, so stale data never enters a new cache."""
-        cache, history = self._kept, self._history()
+        cache, history = self._cache, self._history()
         if cache[0] != history:
-            self._kept = cache = history, {}
+            self._cache = cache = history, {}
         return cache[1]
 
 
 def mark_at(connection: Connection[Any], position: int) -> bytes | None:
     """Return the hash of the entry at a position: empty at 0, and None beyond the head.
 
-    An event of format 1 that has no entry yet is marked by the hash of its time.
+    An old event that has no signed entry yet is marked by the hash of its time.
     """
     return next(iter(_marks(connection, position)), None)
 

@@ -1,14 +1,13 @@
-"""Insert one command's events, their erasable parts, its id, and rows of other tables."""
+"""Insert one command's events (an "act"), their lawfully erasable fields, and other rows."""
 
 from collections.abc import Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from psycopg import Cursor
 
+from ledger.journal.event_rows import Row
 from ledger.journal.mapper import Stored
 from ledger.journal.statements import Write, insert_statement, write_together
-
-Row = tuple[Any, ...]
 
 
 class Command(NamedTuple):
@@ -51,6 +50,7 @@ def insert(
     other_writes: Sequence[Write],
 ) -> None:
     """Write the events of an act, their erasable parts, its command, and rows of other tables."""
+    # The first eight fields of `Stored` are the columns of `_EVENT`.
     writes = [insert_statement(_ONE, _MANY, [row[:8] for row in rows])]
     if private := [(r.position, r.erasable, r.erasable_salt) for r in rows if r.erasable]:
         writes.append(insert_statement(_ERASABLE_ONE, _ERASABLE_MANY, private))

@@ -5,7 +5,7 @@ from typing import Any
 from psycopg import Connection
 from psycopg.rows import tuple_row
 
-from ledger.aggregates.log import STREAM, Log, SuccessorBegun
+from ledger.aggregates.log import LOG_STREAM, Log, SuccessorBegun
 from ledger.journal.mapper import decode
 from ledger.kernel.events import AnyRecorded
 
@@ -17,13 +17,13 @@ _EVENTS = (
 def log_history(connection: Connection[Any]) -> tuple[AnyRecorded, ...]:
     """Return the events of the log's stream, without their erasable parts."""
     cursor = connection.cursor(row_factory=tuple_row)
-    rows = cursor.execute(_EVENTS, (STREAM,)).fetchall()
+    rows = cursor.execute(_EVENTS, (LOG_STREAM,)).fetchall()
     return tuple(decode(topic, bytes(state)) for topic, state in rows)
 
 
 def log_state(connection: Connection[Any]) -> Log:
     """Return the state of the log's stream."""
-    return Log.folded(STREAM, log_history(connection))
+    return Log.folded(LOG_STREAM, log_history(connection))
 
 
 def successors(connection: Connection[Any]) -> tuple[SuccessorBegun, ...]:

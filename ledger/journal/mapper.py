@@ -21,7 +21,7 @@ from ledger.journal.canonical import canonical, canonical_event
 from ledger.kernel.actors import Actor, Role, pass_correlation
 from ledger.kernel.events import TOPICS, AnyRecorded, Event, InPlace, Recorded
 from ledger.kernel.values import DocumentRef
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.signing.entry import commitment_to, instant
 from ledger.rulebook.regulation import Regulation, regulation
 
@@ -48,10 +48,11 @@ class Stored(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Mandate:
-    """The metadata of a command.
+    """The metadata of a command: its author, effective date (`on`), id and applicable regulation.
 
-    It holds the author, the effective date, on whose behalf the author acts, the command's id, and
-    the regulation that applies.
+    `represented` is the role of the organisation `on_behalf_of`, and `source` the document from
+    which the command was entered for it. `corrects` marks the events of a correction.
+    `inserted_at` is the sort position of an event that was entered late.
     """
 
     by: Actor
@@ -68,14 +69,14 @@ class Mandate:
     represented: Role | None = None
     source: DocumentRef | None = None
     clerk: Actor | None = None
-    """The person who enters a command that is validated as `by`'s; `Act.under` swaps the two."""
+    """Who enters a command that is validated as `by`'s. `Act.apply_overrides` makes them `by`."""
     corrects: InPlace | None = None
     inserted_at: int | None = None
 
     def clause_of(self, event: Event) -> str | None:
         """Return the clause of the applicable regulation to cite for `event`, or None."""
         award = getattr(event, "level", None)
-        return (self.rules or regulation()).cite_for(award, event.happens_under())
+        return (self.rules or regulation()).cite_for(award, event.governing_clause())
 
 
 def seal(
@@ -100,20 +101,20 @@ class Sealer:
             optional["act_from"] = first
         self._fields: dict[str, Any]
         self._fields = {**optional, "by": actor, "on": mandate.on, "recorded_at": recorded_at}
-        self._written = {
+        self._json_fields = {
             **optional,
             "by": {"body": actor.body, "person": actor.person, "role": actor.role.value},
             "on": mandate.on.isoformat(),
             "recorded_at": instant(recorded_at),
         }
         if role := mandate.represented:
-            self._fields["represented"], self._written["represented"] = role, role.value
+            self._fields["represented"], self._json_fields["represented"] = role, role.value
         if paper := mandate.source:
             self._fields["source"] = paper
-            self._written["source"] = paper.model_dump(mode="json", exclude_none=True)
+            self._json_fields["source"] = paper.model_dump(mode="json", exclude_none=True)
         if corrects := mandate.corrects:
             self._fields["corrects"] = corrects
-            self._written["corrects"] = corrects.model_dump(mode="json", exclude_none=True) | {
+            self._json_fields["corrects"] = corrects.model_dump(mode="json", exclude_none=True) | {
                 "first_recorded_at": instant(corrects.first_recorded_at)
             }
 
@@ -142,7 +143,7 @@ class Sealer:
             if cause is not None:
                 fields["causation"] = cause
         fields["facts"] = facts
-        state = canonical_event(self._written | fields)
+        state = canonical_event(self._json_fields | fields)
         row = Stored(
             stream, version, topic, state, position, self._recorded_at, self.mandate.on,
             salts[:_SALT], body, salt,

@@ -14,7 +14,7 @@ from eventsourcing.postgres import PostgresApplicationRecorder, PostgresDatastor
 from psycopg.rows import tuple_row
 
 from ledger.journal.checking.checked_reads import CheckedReads
-from ledger.journal.event_rows import PLAIN
+from ledger.journal.event_rows import SELECT_EVENTS
 from ledger.journal.history_marks import mark_at, same_history
 from ledger.journal.mapper import UPCASTERS
 from ledger.journal.server.connecting import expect_primary
@@ -28,7 +28,7 @@ PAGE = 1_000
 
 _HEAD = "select position from ledger.head"
 _PAGE = (
-    PLAIN + "where notification_id > %s and notification_id <= %s"
+    SELECT_EVENTS + "where notification_id > %s and notification_id <= %s"
     " and coalesce(topic = any(%s::text[]), true) order by notification_id"
 )
 
@@ -113,7 +113,10 @@ def notifications_after(
     topics: Sequence[str],
     size: int,
 ) -> Iterator[Notification]:
-    """Yield the events after one position and up to another that the journal has."""
+    """Yield the events with these topics after position `after`, up to position `stop`.
+
+    `stop` must not exceed the journal's head, or this polls until the journal reaches it.
+    """
     bookmark = Bookmark(after)
     while bookmark.position < stop:
         page, bookmark, _ = page_after(

@@ -37,17 +37,17 @@ class Overlay(Journal):
         *,
         snapshot: bool = False,
     ) -> None:
-        """A `snapshot` reads each stream once, with its erasable fields, and keeps it in `read`.
+        """A `snapshot` reads each stream once, with its erasable fields, into `base_histories`.
 
-        `select` picks the events to show from a stream's history, in place of any `until`. It
-        implies a snapshot.
+        `select` picks the events to show from a stream's history. It implies a snapshot, and makes
+        reads ignore their own `until`; the one given here still applies.
         """
         self.base, self.recorder, self._select = journal, journal.recorder, select
         self._is_snapshot = snapshot or select is not None
         self.has_read_models = journal.has_read_models and not self._is_snapshot
         self._head = journal.head() if self._is_snapshot else None
         self._until = until or (self._head and Cut(self._head[0]))
-        self.read: Histories = {}
+        self.base_histories: Histories = {}
         self._listed: dict[str, Sequence[str]] = {}
         self.rewritten: Histories = {}
         """The histories that replace those of `base`, by stream."""
@@ -74,11 +74,13 @@ class Overlay(Journal):
         """Return the events of several streams, keyed by stream."""
         if not self._is_snapshot:
             return self._overlaid(self.base.histories(streams, self._cut(until), whole=whole))
-        if unread := [stream for stream in streams if stream not in self.read]:
-            self.read |= self.base.histories(unread, self._until, whole=True)
+        if unread := [stream for stream in streams if stream not in self.base_histories]:
+            self.base_histories |= self.base.histories(unread, self._until, whole=True)
         if until and not self._select:
-            return self._overlaid({s: tuple(filter(until.keeps, self.read[s])) for s in streams})
-        return self._overlaid({stream: self.read[stream] for stream in streams})
+            return self._overlaid(
+                {s: tuple(filter(until.keeps, self.base_histories[s])) for s in streams}
+            )
+        return self._overlaid({stream: self.base_histories[stream] for stream in streams})
 
     def below(self, *prefixes: str, until: Cut | None = None) -> Histories:
         """Return the histories of the streams that have events and one of these prefixes."""
@@ -101,18 +103,20 @@ class Overlay(Journal):
         from_base = self.base.streams(prefix, self._cut(until))
         return tuple(sorted({*from_base, *self._own_streams((prefix,))}))
 
-    def each(self, streams: Sequence[str], until: Cut) -> Iterator[tuple[str, list[AnyRecorded]]]:
+    def iter_histories(
+        self, streams: Sequence[str], until: Cut
+    ) -> Iterator[tuple[str, list[AnyRecorded]]]:
         """Yield the id and the events of each of these streams that has any."""
         return ((s, [*events]) for s, events in self.histories(streams, until).items() if events)
 
-    def later(self, streams: Sequence[str], after: int, until: Cut) -> list[AnyRecorded]:
+    def events_after(self, streams: Sequence[str], after: int, until: Cut) -> list[AnyRecorded]:
         """Return the events of these streams after the position `after`."""
-        from_base = self.base.later(streams, after, until)
+        from_base = self.base.events_after(streams, after, until)
         return self._merge_visible(from_base, lambda e: e.stream in streams and e.position > after)
 
-    def errors(self, streams: Sequence[str], until: Cut) -> list[AnyRecorded]:
+    def error_declarations(self, streams: Sequence[str], until: Cut) -> list[AnyRecorded]:
         """Return the `EnteredInError` events of these streams."""
-        from_base = self.base.errors(streams, until)
+        from_base = self.base.error_declarations(streams, until)
         return self._merge_visible(
             from_base, lambda e: e.stream in streams and type(e.facts) is EnteredInError
         )
@@ -153,23 +157,19 @@ class Overlay(Journal):
             self.base.position_at(instant), (self._until or Cut(LAST_POSITION)).position
         )
         new_events = chain(*self.appended.values())
-        return max(
-            [
-                base_position,
-                *(event.position for event in new_events if event.recorded_at <= instant),
-            ]
-        )
+        new_positions = [event.position for event in new_events if event.recorded_at <= instant]
+        return max([base_position, *new_positions])
 
-    def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
+    def events_at(self, positions: Sequence[int]) -> list[AnyRecorded]:
         """Return the events at these positions, leaving out positions that do not exist."""
         position_set = {*positions}
         return self._merge(
-            self.base.chosen(positions), lambda event: event.position in position_set
+            self.base.events_at(positions), lambda event: event.position in position_set
         )
 
     def at(self, position: int, field: str | None = None) -> AnyRecorded:
         """Return the event at a position. Raises Unknown if there is none."""
-        for event in self.chosen([position]):
+        for event in self.events_at([position]):
             return event
         raise Unknown(
             both(f"không có sự kiện số {position}", f"There is no event {position}."), field=field

@@ -7,7 +7,9 @@ A `Reckoning` is a read-only view of the journal at that point:
         return reckoning.state(Scorecard, season, unit).stage
 
 While such a function runs, the streams that it reads and the other such functions that it calls are
-recorded. It runs again only when one of those has changed.
+recorded. It runs again only when one of those has changed. A "name" is what such a read is recorded
+under: a stream's id, or a prefix whose streams were listed. A `Cut` is the last position to read
+and, optionally, the last effective date (`valid_on`).
 """
 
 from collections import defaultdict
@@ -17,7 +19,7 @@ from functools import wraps
 from typing import Any, Concatenate, Literal, NamedTuple, cast
 
 from ledger.journal.journal import Cut, Journal
-from ledger.journal.reads import ANY, READS, changed_by, note
+from ledger.journal.read_tracing import ANY, READS, note_reads, reads_outdated_by
 from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, State, standing
 from ledger.kernel.refusals import LedgerError
@@ -31,13 +33,13 @@ MOST_EVENTS, MOST_RESULTS = 60_000, 6_000
 
 
 class _Result(NamedTuple):
-    """A value that is valid at position `at`, with the streams, prefixes and calls it read.
+    """A value that is valid at position `position`, with the streams, prefixes and calls it read.
 
     `mark` is a token that changes with the value. Dependent results store it in their `calls`
     instead of the value, so that they do not keep an outdated value in memory.
     """
 
-    at: int
+    position: int
     value: Any
     names: Collection[str]
     calls: Sequence[tuple[_Call, object]] = ()
@@ -46,7 +48,10 @@ class _Result(NamedTuple):
 
 @dataclass
 class ReckonedMemory:
-    """The shared cache of histories and results, and what each event after `begun` changed."""
+    """The cache that reckonings share: what was read (`stored`) and what was computed (`results`).
+
+    `changes[i]` has the names that the event at position `begun + 1 + i` made stale.
+    """
 
     begun: int
     changes: list[Sequence[str]] = field(default_factory=list)
@@ -64,7 +69,7 @@ class ReckonedMemory:
 class Reckoning:
     """A read-only view of the journal at a point in time (`cut`), for use by one thread.
 
-    Of the methods of `regulations`, use only `by_id` and `of`.
+    Of the methods of `regulations`, use only `by_id` and `for_season`.
     """
 
     def __init__(
@@ -85,12 +90,13 @@ class Reckoning:
         self._journal, self.cut = journal, cut
         self._memory = memory or ReckonedMemory(cut.position)
         self._results = self._memory.results if cut.valid_on is None else {}
-        self._coming: Histories = defaultdict(tuple)
-        self._without: dict[str, set[int]] = defaultdict(set)
-        self._supposed: set[str] = set()
-        self._until: int | None = None
-        self._changes: dict[int, set[str]] = {}
-        self._current: dict[_Call, _Result] = {}
+        self._added_events: Histories = defaultdict(tuple)
+        self._omitted_positions: dict[str, set[int]] = defaultdict(set)
+        self._supposed_changes: set[str] = set()
+        self._until: int | None = None  # the position passed to `at`
+        self._changes: dict[int, set[str]] = {}  # the cache of `_changed_since`
+        self._current: dict[_Call, _Result] = {}  # the results known to be valid in this view
+        # What the running function has read and called so far, and how deeply it is nested.
         self._names: set[str] = set()
         self._calls: dict[_Call, object] = {}
         self._depth = 0
@@ -107,11 +113,13 @@ class Reckoning:
         )
         other._results = self._results
         for event in coming:
-            other._coming[event.stream] += (event,)
-            other._supposed.update(changed_by(event.stream, is_first=event.version <= 1))
+            other._added_events[event.stream] += (event,)
+            other._supposed_changes.update(
+                reads_outdated_by(event.stream, is_first=event.version <= 1)
+            )
         for event in without:
-            other._without[event.stream].add(event.position)
-        other._supposed.update(other._without)
+            other._omitted_positions[event.stream].add(event.position)
+        other._supposed_changes.update(other._omitted_positions)
         return other
 
     def at(self, position: int) -> Reckoning:
@@ -134,7 +142,7 @@ class Reckoning:
         listing = self._read(
             [prefix], "list", lambda _: {prefix: self._journal.streams(prefix, self.cut)}
         )
-        new_streams = [stream for stream in self._coming if stream.startswith(prefix)]
+        new_streams = [stream for stream in self._added_events if stream.startswith(prefix)]
         return sorted({*listing[prefix], *new_streams}) if new_streams else listing[prefix]
 
     def histories(
@@ -158,10 +166,10 @@ class Reckoning:
         if (until := self._until) is not None:
             for stream in filter(self._has_later_events, streams):
                 by_stream[stream] = tuple(r for r in by_stream[stream] if r.position <= until)
-        for stream in self._supposed & by_stream.keys():
-            if left_out := self._without.get(stream):
+        for stream in self._supposed_changes & by_stream.keys():
+            if left_out := self._omitted_positions.get(stream):
                 by_stream[stream] = standing(by_stream[stream], left_out)
-            by_stream[stream] += self._coming.get(stream, ())
+            by_stream[stream] += self._added_events.get(stream, ())
         return by_stream
 
     def below(self, prefix: str, *, undated: bool = False) -> Histories:
@@ -180,11 +188,11 @@ class Reckoning:
         histories = self.below(prefix, undated=undated)
         return {s.removeprefix(prefix): kind.folded(s, history) for s, history in histories.items()}
 
-    def chosen(self, positions: Collection[int]) -> list[AnyRecorded]:
+    def events_at(self, positions: Collection[int]) -> list[AnyRecorded]:
         """Return in order, with erasable parts, the events at positions that other events name."""
         in_journal = [position for position in positions if position <= self.cut.position]
-        coming = (r for new in self._coming.values() for r in new if r.position in positions)
-        recorded = self._journal.chosen(in_journal) if in_journal else []
+        coming = (r for new in self._added_events.values() for r in new if r.position in positions)
+        recorded = self._journal.events_at(in_journal) if in_journal else []
         return [*recorded, *sorted(coming, key=lambda r: r.position)]
 
     def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
@@ -192,7 +200,7 @@ class Reckoning:
         if recorded.position <= self.cut.position:
             act = self._journal.with_its_act(recorded)
             return [r for r in act if r.position <= self.cut.position]
-        coming = (r for new in self._coming.values() for r in new if r.act == recorded.act)
+        coming = (r for new in self._added_events.values() for r in new if r.act == recorded.act)
         return sorted(coming, key=lambda r: r.position)
 
     def _read[T](
@@ -203,14 +211,19 @@ class Reckoning:
     ) -> dict[str, tuple[T, ...]]:
         """Return the data for each stream or prefix, calling `load` only for stale entries."""
         self._names.update(names)
-        note(names)
+        note_reads(names)
         memory, position = self._memory, self.cut.position
         entries = {name: memory.stored.get((name, form), _NOTHING) for name in names}
         values = {name: result.value for name, result in entries.items()}
-        unread = [n for n, r in entries.items() if r is _NOTHING or n in self._changed_since(r.at)]
-        values |= load(unread) if unread else {}
+        unread = [
+            name
+            for name, result in entries.items()
+            if result is _NOTHING or name in self._changed_since(result.position)
+        ]
+        if unread:
+            values |= load(unread)
         for name, result in entries.items():
-            if result.at < position:
+            if result.position < position:
                 memory.events += len(values[name]) - len(result.value)
                 memory.stored[name, form] = _Result(position, values[name], ())
         return values
@@ -230,6 +243,7 @@ class Reckoning:
         self._calls[call] = None  # if it raises, a caller that goes on is not reused
         result = self._result(call)
         self._calls[call] = result.mark
+        # `READS` collects the dependencies of a surrounding cached query; `ANY` means all streams.
         if not self._depth and (reads := READS.get()) is not None and ANY not in reads:
             self._report_reads(result, reads)
         return result.value
@@ -238,7 +252,8 @@ class Reckoning:
         """Add a result's direct and indirect dependencies to the query cache's `reads`."""
         results, seen_calls = [result], set[_Call]()
         while results:
-            reads.update((result := results.pop()).names)
+            result = results.pop()
+            reads.update(result.names)
             for call, mark in result.calls:
                 if mark is None:  # it raised, after reads that nobody kept
                     reads.add(ANY)
@@ -259,7 +274,7 @@ class Reckoning:
             # An equal tuple keeps its old mark, so the results that depend on it stay valid.
             if previous and type(result.value) is tuple and result.value == previous.value:
                 result = result._replace(value=previous.value, mark=previous.mark)
-        if self._is_shareable(result) and (previous is None or previous.at <= position):
+        if self._is_shareable(result) and (previous is None or previous.position <= position):
             self._results[call] = result
         self._current[call] = result
         return result
@@ -271,10 +286,10 @@ class Reckoning:
         events.
         """
         if self._until is None:
-            return not self._supposed
+            return not self._supposed_changes
         dependencies = ((self._results.get(call, _NOTHING), mark) for call, mark in result.calls)
         return not any(map(self._has_later_events, result.names)) and all(
-            other.at == result.at and other.mark is mark for other, mark in dependencies
+            other.position == result.position and other.mark is mark for other, mark in dependencies
         )
 
     def _is_still_valid(self, result: _Result) -> bool:
@@ -282,9 +297,9 @@ class Reckoning:
         if self._until is not None:
             if any(map(self._has_later_events, result.names)):
                 return False
-        elif result.at == self.cut.position and not self._supposed:
+        elif result.position == self.cut.position and not self._supposed_changes:
             return True
-        changes = self._changed_since(result.at), self._supposed
+        changes = self._changed_since(result.position), self._supposed_changes
         try:
             return all(names.isdisjoint(result.names) for names in changes) and all(
                 self._result(call).mark is mark for call, mark in result.calls

@@ -13,21 +13,21 @@ from typing import NamedTuple, Self
 
 from ledger.aggregates.council import Council
 from ledger.aggregates.issued_regulation import (
-    REGULATIONS,
+    REGULATION_STREAM_PREFIX,
     IssuedRegulation,
     RegulationIssued,
 )
 from ledger.aggregates.season import RegulationAdopted, Season
-from ledger.journal.history_marks import OfThisHistory
+from ledger.journal.history_marks import HistoryBoundCache
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import Histories
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import DEFAULT, SHIPPED, Regulation, from_text, regulation
-from ledger.rulebook.validity import Ended, ending, status_on
+from ledger.rulebook.validity import RegulationEnd, regulation_end, status_on
 
-_OF_COMMUNES = "sau-2025-07"
+_COMMUNE_DEFAULT = "sau-2025-07"
 """The shipped regulation to fall back on if every council is at commune level."""
 
 
@@ -35,7 +35,7 @@ class Adoptable(NamedTuple):
     """A regulation, when it ends, and the version of its stream, on which an adoption relies."""
 
     rules: Regulation
-    ended: Ended | None
+    ended: RegulationEnd | None
     relies_on: dict[str, int]
     title: str | None = None
     """The title of an issued regulation; None for a shipped one."""
@@ -55,7 +55,7 @@ class Adoptable(NamedTuple):
         )
 
 
-def _standing(histories: Histories) -> list[IssuedRegulation]:
+def _valid_regulations(histories: Histories) -> list[IssuedRegulation]:
     """Return the issued regulations that were not voided, the earliest first."""
     states = [IssuedRegulation.folded(stream, past) for stream, past in histories.items()]
     return sorted((s for s in states if s.issued), key=lambda s: s.past[0].position)
@@ -66,20 +66,20 @@ class Regulations:
 
     def __init__(self, journal: Journal, history: Callable[[], int] = lambda: 0) -> None:
         """Take the journal, and a counter that changes when its history is replaced."""
-        self._journal = self._known = journal
-        self._read = OfThisHistory[Regulation](history)  # an id's text is fixed in one history
+        self._journal = self._fallback_journal = journal
+        self._cache = HistoryBoundCache[Regulation](history)  # an id's text is fixed in one history
 
-    def knowing(self, past: Journal) -> Self:
+    def with_past(self, past: Journal) -> Self:
         """Return a copy whose `nearest` reads from `past` instead of the current journal."""
         other = copy(self)
-        other._known = past  # noqa: SLF001 — of this class
+        other._fallback_journal = past  # noqa: SLF001 — of this class
         return other
 
     def by_id(self, id: str | None) -> Regulation:  # noqa: A002 — the word that fits
         """Return a regulation, or the default one for None. Raises Unknown for an unknown id."""
         if id is None or id in SHIPPED:
             return regulation(id or DEFAULT)
-        cache = self._read.now()
+        cache = self._cache.current()
         if id not in cache:
             issue = self._issue(id)
             rules = from_text(issue.text)
@@ -91,7 +91,8 @@ class Regulations:
 
     def title(self, id: str) -> str:  # noqa: A002 — the word that fits
         """Return a regulation's title, made distinct if it replaces one with the same title."""
-        versions = [rules := self.by_id(id)]
+        rules = self.by_id(id)
+        versions = [rules]
         while (old := versions[-1].replaces) and self.by_id(old).title == rules.title:
             versions.append(self.by_id(old))
         if len(versions) == 1:
@@ -127,7 +128,7 @@ class Regulations:
         """
         rules = self.by_id(id)
         if rules.is_shipped:
-            return Adoptable(rules, ending(rules), {})
+            return Adoptable(rules, regulation_end(rules), {})
         state = next((state for state in self.issued_regulations() if state.code(1) == id), None)
         if state is None:
             raise Unknown(f"việc ban hành quy định {id} đã được tuyên bố ghi nhầm")
@@ -136,7 +137,7 @@ class Regulations:
                 f"quy định {id} là của Hội đồng {state.council}; muốn dùng thì chép ra và ban hành "
                 "với mã khác"
             )
-        end = ending(rules, self.successor(rules, council))
+        end = regulation_end(rules, self.successor(rules, council))
         return Adoptable(rules, end, {state.stream: state.version}, self.title(id))
 
     def successor(
@@ -145,7 +146,9 @@ class Regulations:
         """Return the regulation that replaces an issued one for a council, if there is one."""
         if rules.is_shipped:
             return None
-        return self.successors(self._journal.below(REGULATIONS, until=cut), council).get(rules.id)
+        return self.successors(
+            self._journal.below(REGULATION_STREAM_PREFIX, until=cut), council
+        ).get(rules.id)
 
     def successors(self, histories: Histories, council: str | None) -> dict[str, Regulation]:
         """Map the id of each replaced issued regulation to its replacement for a council.
@@ -153,7 +156,7 @@ class Regulations:
         `histories` holds the streams of all issued regulations.
         """
         successors = {}
-        for state in _standing(histories):
+        for state in _valid_regulations(histories):
             old_id = state.issued.replaces if state.issued else None
             if old_id and old_id not in SHIPPED and state.council in {None, council}:
                 successors[old_id] = self.by_id(state.code(1))
@@ -161,16 +164,16 @@ class Regulations:
 
     def status(self, rules: Regulation, season: Season, day: date, cut: Cut | None = None) -> str:
         """Describe in Vietnamese a regulation's status on `day`, clamped to the season."""
-        return status_on(rules, season.within(day), self.successor(rules, season.council, cut))
+        return status_on(rules, season.clamp_date(day), self.successor(rules, season.council, cut))
 
-    def adopting(self, id: str) -> list[Season]:  # noqa: A002 — the word that fits
+    def seasons_adopting(self, id: str) -> list[Season]:  # noqa: A002 — the word that fits
         """Return the seasons that have adopted a regulation."""
         histories = self._journal.below(Season.stream_prefix())
         seasons = (Season.folded(stream, past) for stream, past in histories.items())
         return [s for s in seasons if any(entry.regulation == id for entry in s.regulations)]
 
     def adoptable(self) -> list[Regulation]:
-        """Return those that a season can adopt: the shipped ones, then the issued ones in order."""
+        """Return the shipped regulations, then the valid issued ones of all councils, in order."""
         return [
             *map(regulation, SHIPPED),
             *(self.by_id(s.code(1)) for s in self.issued_regulations()),
@@ -178,13 +181,13 @@ class Regulations:
 
     def issued_regulations(self) -> list[IssuedRegulation]:
         """Return the issued regulations that were not declared errors, the earliest first."""
-        return _standing(self._journal.below(REGULATIONS))
+        return _valid_regulations(self._journal.below(REGULATION_STREAM_PREFIX))
 
-    def taken_over(self) -> set[str]:
+    def imported_ids(self) -> set[str]:
         """Return the ids of the issued regulations that came from another office."""
         return {s.code(1) for s in self.issued_regulations() if s.issued and s.issued.taken_from}
 
-    def of(self, season: Season, day: date) -> Regulation:
+    def for_season(self, season: Season, day: date) -> Regulation:
         """Return a season's regulation on a day; the default regulation if it adopted none."""
         adoption = season.regulation(day)
         return self.by_id(adoption.regulation if adoption else None)
@@ -196,18 +199,20 @@ class Regulations:
         the council can use, or else a shipped one: without a district if all councils are of
         communes. None stands for any council.
         """
-        histories = self._known.below(Season.stream_prefix())
+        histories = self._fallback_journal.below(Season.stream_prefix())
         seasons = [Season.folded(stream, past) for stream, past in histories.items()]
         candidates = [s for s in seasons if s.regulations and council in {None, s.council}]
         if candidates:
-            season = min(candidates, key=lambda s: abs(s.within(day) - day))
-            return self.of(season, season.within(day))
-        for state in reversed(_standing(self._known.below(REGULATIONS))):
+            season = min(candidates, key=lambda s: abs(s.clamp_date(day) - day))
+            return self.for_season(season, season.clamp_date(day))
+        for state in reversed(
+            _valid_regulations(self._fallback_journal.below(REGULATION_STREAM_PREFIX))
+        ):
             if state.issued and (council is None or state.issued.council in {None, council}):
                 return self.by_id(state.code(1))
-        councils = self._known.below(Council.stream_prefix())
+        councils = self._fallback_journal.below(Council.stream_prefix())
         levels = {Council.folded(stream, past).level for stream, past in councils.items()}
-        return regulation(_OF_COMMUNES if levels == {"COMMUNE"} else DEFAULT)
+        return regulation(_COMMUNE_DEFAULT if levels == {"COMMUNE"} else DEFAULT)
 
     def outside_seasons(self, council: str | None, day: date) -> Regulation | None:
         """Return the issued regulation for what has no season, such as founding a cluster.

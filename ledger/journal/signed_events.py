@@ -1,4 +1,9 @@
-"""Read events exactly as they are stored and signed, byte for byte, for proofs."""
+"""Read events exactly as they are stored and signed, byte for byte, for proofs.
+
+An event's "entry" is its signed record in the transparency log, and `leaf` is the entry's hash.
+Its "erasable" part, such as personal data, is stored apart so that an order can erase it. An
+evidence bundle is an export of streams with their proofs; an event records where each one ended.
+"""
 
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -66,20 +71,20 @@ def erasures(connection: Connection[Any], positions: Collection[int]) -> dict[in
     return {position: orders[order] for position, order in order_positions.items()}
 
 
-class WrongEnd(NamedTuple):
+class MisstatedStreamEnd(NamedTuple):
     """A stream whose last event is misstated in an evidence bundle's event.
 
-    `position` is that of the bundle's event, `recorded` the version that it states, and
+    `position` is that of the bundle's event, `stated_version` the version that it states, and
     `version` the stream's real one at that time.
     """
 
     position: int
     stream: str
-    recorded: int
+    stated_version: int
     version: int | None
 
 
-def wrong_ends(connection: Connection[Any], after: int = 0) -> list[WrongEnd]:
+def misstated_stream_ends(connection: Connection[Any], after: int = 0) -> list[MisstatedStreamEnd]:
     """Return where events about evidence bundles record a wrong end of a stream.
 
     A bundle is checked against its event, and the event is checked here against the journal. So not
@@ -101,7 +106,7 @@ def wrong_ends(connection: Connection[Any], after: int = 0) -> list[WrongEnd]:
         " order by e.notification_id, h.stream",
         (after,),
     )
-    return [WrongEnd(*row) for row in rows]
+    return [MisstatedStreamEnd(*row) for row in rows]
 
 
 def stream_keys(connection: Connection[Any], streams: Collection[str]) -> Mapping[str, bytes]:

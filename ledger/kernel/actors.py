@@ -113,7 +113,7 @@ def pass_correlation() -> str | None:
     return f"pass/{acting_pass.number}" if (acting_pass := PASS_IN_USE.get()) else None
 
 
-def must_not_be_the_citys(code: str, *, under: str | None = None) -> None:
+def refuse_city_code(code: str, *, under: str | None = None) -> None:
     """Raise Refused if `code` is the code reserved for the City, the superior authority.
 
     The decisions of another organisation with that code would be mistaken for the City's.

@@ -13,7 +13,7 @@ _IS_ENGLISH = ContextVar("messages are printed in English", default=False)
 
 
 @contextmanager
-def speaking(*, english: bool) -> Iterator[None]:
+def using_language(*, english: bool) -> Iterator[None]:
     """Choose the language within a block. Other threads stay with Vietnamese."""
     before = _IS_ENGLISH.set(english)
     try:

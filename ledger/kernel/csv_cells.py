@@ -19,10 +19,11 @@ _NUMBER = re.compile(r"-?[0-9]+([.,][0-9]+)?")
 _FORMULA = re.compile(r"((?:^|[;\t\r\n])\s*|,)(?=[=+\-@＝＋－＠])")
 
 
-def as_text(cell: str) -> str:
+def escape_formula(cell: str) -> str:
     """Escape a CSV cell against formula injection. Numbers, even negative ones, are unchanged.
 
-    >>> as_text("=1+1/QĐ-UBND"), as_text("-5.00"), as_text("12/QĐ-UBND; =1+1"), as_text("7 - 5")
+    >>> (escape_formula("=1+1/QĐ-UBND"), escape_formula("-5.00"),
+    ...  escape_formula("12/QĐ-UBND; =1+1"), escape_formula("7 - 5"))
     ("'=1+1/QĐ-UBND", '-5.00', "12/QĐ-UBND; '=1+1", '7 - 5')
     """
     if _NUMBER.fullmatch(cell):
@@ -31,10 +32,10 @@ def as_text(cell: str) -> str:
     return f"'{text}" if text.startswith(("\t", "\r", "\n")) else text
 
 
-def with_comma(cell: str) -> str:
+def with_decimal_comma(cell: str) -> str:
     """Format a numeric CSV cell with a decimal comma. Any other cell is unchanged.
 
-    >>> with_comma("57.50"), with_comma("-5.00"), with_comma("1.5+2")
+    >>> with_decimal_comma("57.50"), with_decimal_comma("-5.00"), with_decimal_comma("1.5+2")
     ('57,50', '-5,00', '1.5+2')
     """
     return cell.replace(".", ",") if _NUMBER.fullmatch(cell) else cell
@@ -51,7 +52,7 @@ def csv_lines(
     line = StringIO()
     writer = csv.writer(line, delimiter=delimiter)
     for row in rows:
-        writer.writerow([as_text(cell) if isinstance(cell, str) else cell for cell in row])
+        writer.writerow([escape_formula(cell) if isinstance(cell, str) else cell for cell in row])
         yield line.getvalue().removesuffix("\r\n") + line_end
         line.seek(0)
         line.truncate()

@@ -34,12 +34,12 @@ class Dependence(NamedTuple):
     """The possible topics of the earlier event, without their version suffixes."""
     why: str
     """The reason for the dependency in Vietnamese, with `{}` for the earlier event's position."""
-    within: str
+    stream_field: str
     """The field that names the earlier event's stream. Empty for the same stream.
 
     A dotted name refers to a field of nested rows.
     """
-    same: SameFields | None
+    matching_fields: SameFields | None
     """Pairs (field of this event, field of the earlier event) whose values must be equal.
 
     None means the `identity` fields that both events have.
@@ -64,7 +64,8 @@ def needs(
 
     `kinds` are event classes, or topics without a version suffix. With `is_needed`, voiding the
     earlier event voids the dependent event too. With `in_scenarios`, the dependency also applies
-    when a what-if scenario leaves the earlier event out.
+    when a what-if scenario leaves the earlier event out. For `within` and `same`, see
+    `Dependence.stream_field` and `Dependence.matching_fields`.
     """
     topics = tuple(k if isinstance(k, str) else k.topic.rpartition(".")[0] for k in kinds)
     return Dependence(topics, why, within, same, is_needed, in_scenarios)

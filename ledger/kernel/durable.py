@@ -2,8 +2,8 @@
 
 Content is written to a temporary file (a "draft"), synced to disk, and then linked or renamed to
 its final name. Only one process at a time writes to a directory of the log, so drafts there have a
-fixed name, and the next write replaces a draft that a crash left behind. `place` and `write_first`
-use a random name, because other processes may write to the same directory.
+fixed name, and the next write replaces a draft that a crash left behind. `write_shared` and
+`write_first` use a random name, because other processes may write to the same directory.
 """
 
 import errno
@@ -14,15 +14,15 @@ from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-_AT_ONCE = 8
+_PARALLEL_SYNCS = 8
 """How many temporary files are synced in parallel, so that the file system batches the commits."""
-_NOT_OFFERED = frozenset({errno.EINVAL, errno.ENOSYS, errno.EOPNOTSUPP})
+_UNSUPPORTED = frozenset({errno.EINVAL, errno.ENOSYS, errno.EOPNOTSUPP})
 """The error numbers with which a file system rejects an unsupported call."""
-_NO_LINKS = _NOT_OFFERED | {errno.EPERM, errno.EACCES, errno.EMLINK, errno.EXDEV}
+_NO_LINKS = _UNSUPPORTED | {errno.EPERM, errno.EACCES, errno.EMLINK, errno.EXDEV}
 """The errors of FAT, exFAT, network shares and pooled disks that cannot make a hard link."""
 
 
-class Differs(Exception):  # noqa: N818 — describes the file, not an error of the program
+class FileDiffers(Exception):  # noqa: N818 — describes the file, not an error of the program
     """A file that must not be overwritten already exists with different content."""
 
     def __init__(self, file: Path) -> None:
@@ -39,7 +39,7 @@ def replace(file: Path, content: bytes, *, mode: int = 0o644) -> None:
     sync_directory(file.parent)
 
 
-def place(
+def write_shared(
     file: Path,
     content: bytes,
     *,
@@ -49,11 +49,11 @@ def place(
     """Write a file atomically and durably, in a directory that other processes also use.
 
     `over` receives the content of an existing file and returns whether it may be overwritten.
-    Raises Differs if the path exists and may not be overwritten. A killed process leaves at most a
-    temporary file behind.
+    Raises FileDiffers if the path exists and may not be overwritten. A killed process leaves at
+    most a temporary file behind.
     """
     if file.exists() and not (file.is_file() and over(file.read_bytes())):
-        raise Differs(file)
+        raise FileDiffers(file)
     make_directory(file.parent)
     draft = file.with_name(f".{file.name}.{secrets.token_hex(4)}.new")
     try:
@@ -66,22 +66,22 @@ def place(
 def write_once(files: Mapping[Path, bytes], *, mode: int = 0o644) -> None:
     """Create write-once files durably, skipping any that already have the given content.
 
-    Raises Differs if a file exists with different content. Earlier files may have been written by
-    then.
+    Raises FileDiffers if a file exists with different content. Earlier files may have been written
+    by then.
     """
-    fresh = [file for file, content in files.items() if not _is_there(file, content)]
+    fresh = [file for file, content in files.items() if not _exists_unchanged(file, content)]
     for directory in {file.parent for file in fresh}:
         make_directory(directory)
     if len(fresh) == 1:
         drafts = [_write_draft(_draft_of(fresh[0]), files[fresh[0]], mode)]
     else:
-        with ThreadPoolExecutor(_AT_ONCE) as pool:
+        with ThreadPoolExecutor(_PARALLEL_SYNCS) as pool:
             drafts = list(pool.map(lambda f: _write_draft(_draft_of(f), files[f], mode), fresh))
     for draft, file in zip(drafts, fresh, strict=True):
         try:
             rename_new(draft, file)
         except FileExistsError:
-            if not _is_there(file, files[file]):
+            if not _exists_unchanged(file, files[file]):
                 raise
             draft.unlink()
     for directory in {file.parent for file in fresh}:
@@ -164,14 +164,14 @@ def remove(files: Iterable[Path]) -> None:
             sync_directory(file.parent)
 
 
-def _is_there(file: Path, content: bytes) -> bool:
-    """Return whether the file exists. Raises Differs if its content is not `content`."""
+def _exists_unchanged(file: Path, content: bytes) -> bool:
+    """Return whether the file exists. Raises FileDiffers if its content is not `content`."""
     try:
         existing = file.read_bytes()
     except FileNotFoundError:
         return False
     if existing != content:
-        raise Differs(file)
+        raise FileDiffers(file)
     return True
 
 
@@ -197,7 +197,7 @@ def sync_directory(directory: Path) -> None:
     try:
         os.fsync(descriptor)
     except OSError as error:
-        if error.errno not in _NOT_OFFERED:
+        if error.errno not in _UNSUPPORTED:
             raise
     finally:
         os.close(descriptor)

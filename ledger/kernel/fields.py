@@ -47,12 +47,12 @@ class Codes:
         """Store the display names of the known codes, keyed by code."""
         self._names = names
 
-    def named(self, text: str) -> str:
+    def display_name(self, text: str) -> str:
         """Return a code's display name, followed by any `/suffix` in parentheses.
 
         An unknown code is returned unchanged.
 
-        >>> Codes({"MODELS": "đăng ký mô hình"}).named("MODELS/PX05")
+        >>> Codes({"MODELS": "đăng ký mô hình"}).display_name("MODELS/PX05")
         'đăng ký mô hình (PX05)'
         """
         code, _, part = text.partition("/")
@@ -82,7 +82,7 @@ class Topics:
 
     def __init__(self, *begin: str) -> None:
         """Store the allowed event topics, or prefixes of them."""
-        self.begin = begin
+        self.prefixes = begin
 
 
 class _Mark:
@@ -129,7 +129,7 @@ def blank_counts(model: type[BaseModel]) -> dict[str, None]:
     return {name: None for name, field in fields if BLANK_IS_NULL in marks_of(field, _Mark)}
 
 
-def names_something(field: FieldInfo) -> CodeOf | None:
+def referenced_kinds(field: FieldInfo) -> CodeOf | None:
     """Return the marker that lists which kinds of existing entities a code field refers to.
 
     Return None if the field holds the code of something being created, or no code at all.
@@ -159,14 +159,14 @@ def fields_with(model: type[BaseModel], mark: object) -> tuple[str, ...]:
     return tuple(n for n, f in model.model_fields.items() if mark in marks_of(f, type(mark)))
 
 
-def words_of(field: FieldInfo) -> Called | None:
+def caption_of(field: FieldInfo) -> Called | None:
     """Return the label, hint and example of a field or else of its type, or None if it has none."""
     return next(marks_of(field, Called), None)
 
 
 def label_of(model: type[BaseModel], name: str) -> str:
     """Return the Vietnamese label of a model's field. Raises LookupError if it has none."""
-    words = words_of(model.model_fields[name])
+    words = caption_of(model.model_fields[name])
     if words is None:
         raise LookupError(f"{model.__name__}.{name} has no label")
     return words.label
@@ -202,11 +202,11 @@ def _example(hint: Any) -> Any:  # noqa: ANN401, PLR0911 — one answer for each
             return {name: example_of(field) for name, field in required_fields.items()}
         if issubclass(hint, Enum):
             return next(iter(hint)).value
-        return _PLAIN.get(hint)
+        return _EXAMPLES_BY_TYPE.get(hint)
     return None
 
 
-_PLAIN: dict[type, object] = {
+_EXAMPLES_BY_TYPE: dict[type, object] = {
     bool: True,
     int: 1,
     Decimal: "12.50",
@@ -218,7 +218,7 @@ def describe_fields(model: type[BaseModel], properties: dict[str, Any]) -> None:
     """Add each field's label, hint and example to a model's JSON schema `properties`, in place."""
     for name, schema in properties.items():
         field = model.model_fields.get(name)
-        if field is None or (words := words_of(field)) is None:
+        if field is None or (words := caption_of(field)) is None:
             continue
         schema["title"] = words.label
         if hint := " ".join(filter(None, (words.hint, schema.get("description")))):
@@ -240,10 +240,10 @@ def values_in(record: BaseModel) -> Iterator[tuple[type[BaseModel], str, Any]]:
                 yield type(record), name, element
 
 
-def plain(hint: Any) -> Any:  # noqa: ANN401 — any annotation
+def bare_type(hint: Any) -> Any:  # noqa: ANN401 — any annotation
     """Strip `Annotated` metadata and `| None` from an annotation. A union gives its first type."""
     if get_origin(hint) is Annotated:
-        return plain(get_args(hint)[0])
+        return bare_type(get_args(hint)[0])
     if get_origin(hint) in {Union, UnionType}:
-        return plain(next(member for member in get_args(hint) if member is not type(None)))
+        return bare_type(next(member for member in get_args(hint) if member is not type(None)))
     return hint

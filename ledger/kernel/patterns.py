@@ -39,10 +39,10 @@ _HARMLESS_LENGTH = 8
 """So short a text cannot backtrack for long. A command checks hundreds of codes and points, and
 reading the clock would take longer than matching them."""
 _PAUSE = 0.02
-"""A call is tried once more with so many further seconds, before it lets other threads run."""
+"""Seconds added to the allowance for a second try, which keeps the GIL; the third releases it."""
 
 _WORD = r"[\p{L}\p{N}_]"
-_AS_IN_RE = {
+_RE_EQUIVALENTS = {
     r"\w": _WORD,
     r"\W": r"[^\p{L}\p{N}_]",
     r"\b": rf"(?(?<={_WORD})(?!{_WORD})|(?={_WORD}))",
@@ -56,13 +56,13 @@ _ESCAPE_OR_CLASS = regex.compile(r"\\.|\[(\^?\]?(?:\\.|[^\]\\])*)\]")
 _ESCAPE_OR_BRACKET = regex.compile(r"\\.|\[")
 
 
-def _spelled_out(token: Match[str]) -> str:
+def _translate_token(token: Match[str]) -> str:
     """Return an escape or a character class of `re` in the syntax of `regex`, version 1."""
     if token[0].startswith("\\"):
-        return _AS_IN_RE.get(token[0], token[0])
+        return _RE_EQUIVALENTS.get(token[0], token[0])
     if token[0] == "[":  # within a class, where it would begin another one
         return r"\["
-    return f"[{_ESCAPE_OR_BRACKET.sub(_spelled_out, token[1])}]"
+    return f"[{_ESCAPE_OR_BRACKET.sub(_translate_token, token[1])}]"
 
 
 class TooSlow(Exception):  # noqa: N818 — named like the refusals
@@ -137,7 +137,7 @@ class Pattern[AnyStr: (bytes, str)]:
         """Compile at the first use, because a command uses few of the patterns that it imports."""
         if self.flags & ASCII or isinstance(self.pattern, bytes):
             return regex.compile(self.pattern, self.flags)
-        translation = _ESCAPE_OR_CLASS.sub(_spelled_out, self.pattern)
+        translation = _ESCAPE_OR_CLASS.sub(_translate_token, self.pattern)
         # Version 1 allows a class within a class; (?-f) turns its «ß» = «ss» off.
         return regex.compile(f"(?-f){translation}", self.flags | regex.VERSION1)
 

@@ -17,7 +17,7 @@ from ledger.kernel.bilingual import both, english_of, extend_message
 Path = tuple[str | int, ...]
 """The path to a value in a request body: field names and list indexes, outermost first."""
 
-SHOWN = 5
+MAX_LISTED_ERRORS = 5
 """The most errors that a combined message lists. `LedgerError.errors` has all of them."""
 
 
@@ -39,10 +39,10 @@ class FaultDetail(TypedDict, total=False):
     maximum: Decimal | date | None
 
 
-def place(path: Path) -> str:
+def format_path(path: Path) -> str:
     """Format a field path for a Vietnamese error message, counting list items from one.
 
-    >>> place(("lines", 0, "points"))
+    >>> format_path(("lines", 0, "points"))
     'lines, mục 1, points'
     """
     return ", ".join(f"mục {step + 1}" if isinstance(step, int) else step for step in path)
@@ -81,7 +81,7 @@ class Fault(NamedTuple):
         'dòng 20, trường lines, mục 18, points: quá điểm tối đa'
         """
         line = f"dòng {self.line}, " if self.line else ""
-        return f"{line}trường {place(self.path)}: {self.says}" if self.path else self.says
+        return f"{line}trường {format_path(self.path)}: {self.says}" if self.path else self.says
 
 
 class LedgerError(Exception):
@@ -123,7 +123,7 @@ class LedgerError(Exception):
         The exception then cites the first fault's clause.
         """
         self.errors = tuple(faults)
-        self.says = together([f.says for f in faults])
+        self.says = combine_messages([f.says for f in faults])
         self.args = (self.says,)
         self.under = faults[0].under
 
@@ -184,7 +184,7 @@ class Stale(Conflict):
     code = "stale"
 
 
-class Moved(Conflict):
+class StreamChanged(Conflict):
     """A stream that the command relied on changed concurrently. A retry may succeed (409)."""
 
     def __init__(self, says: str, *, stream: str) -> None:
@@ -203,15 +203,15 @@ class Unknown(LedgerError):
     """The season, unit, event or page does not exist (404)."""
 
     code = "unknown"
-    sought: Sought | None = None
+    missing_code: MissingCode | None = None
 
-    def among(self, prefix: str, code: str, says: str | None = None) -> Self:
+    def with_missing_code(self, prefix: str, code: str, says: str | None = None) -> Self:
         """Note which code was not found, so that a command can list those that exist."""
-        self.sought = Sought(prefix, code, says or self.says)
+        self.missing_code = MissingCode(prefix, code, says or self.says)
         return self
 
 
-class Sought(NamedTuple):
+class MissingCode(NamedTuple):
     """A code, the prefix of the streams of its kind, and the refusal without a list of codes."""
 
     prefix: str
@@ -222,7 +222,7 @@ class Sought(NamedTuple):
 class RecordedLater(Unknown):
     """The subject exists, but was recorded after the point in time that a query asked for."""
 
-    def point_to(self, option: str) -> None:
+    def suggest_option(self, option: str) -> None:
         """Add how to ask by effective date. `option` is the caller's name for `valid_on`."""
         advice = both(
             f"; muốn xem những việc đã diễn ra đến một ngày, dù ghi sau, thì chỉ dùng {option}",
@@ -248,7 +248,7 @@ class Faults:
                 leaf.check(line.criterion, line.points)
         if faults.check(meeting, "phải nêu cuộc họp", field="meeting"):
             faults.check(quorate, "cuộc họp không đủ thành viên", under="A.I.3", field="meeting")
-        document = faults.paper(document, "quyết định điểm")
+        document = faults.require_document(document, "quyết định điểm")
         faults.refuse()
 
     Only errors that can be corrected together are collected. Others are raised immediately: the
@@ -259,23 +259,23 @@ class Faults:
     def __init__(self, under: str | None = None) -> None:
         """Start with no errors. `under` is the regulation clause that errors cite by default."""
         self._under = under
-        self._found: list[Refused | Conflict] = []
+        self._errors: list[Refused | Conflict] = []
 
     def __bool__(self) -> bool:
-        return bool(self._found)
+        return bool(self._errors)
 
-    def at(self, *path: str | int) -> _At:
+    def at(self, *path: str | int) -> _CollectingScope:
         """Return a context manager that catches and collects an error raised in its block.
 
-        It catches `Refused` and `Conflict`, except `Stale` and `Moved`, and prefixes the error's
-        field path with `path`.
+        It catches `Refused` and `Conflict`, except `Stale` and `StreamChanged`, and prefixes the
+        error's field path with `path`.
         """
-        return _At(self, path)
+        return _CollectingScope(self, path)
 
     def add(self, answer: Refused | Conflict, *path: str | int) -> None:
         """Collect an exception to report later, prefixing its errors' field paths with `path`."""
         answer.errors = tuple(f._replace(path=(*path, *f.path)) for f in answer.errors)
-        self._found.append(answer)
+        self._errors.append(answer)
 
     def check(
         self,
@@ -290,7 +290,7 @@ class Faults:
         """Return whether the condition `sound` holds, and collect the error `says` if not."""
         if not sound:
             under = under or self._under
-            self._found.append(Refused(says, under=under, field=field, path=path, **detail))
+            self._errors.append(Refused(says, under=under, field=field, path=path, **detail))
         return bool(sound)
 
     def require[T](
@@ -304,7 +304,7 @@ class Faults:
         self.check(value is not None and value != "", says, under=under, field=field)
         return cast("T", value)
 
-    def basis[T](
+    def require_justification[T](
         self,
         value: T | None,
         says: str,
@@ -315,29 +315,29 @@ class Faults:
     ) -> T:
         """Return a required reason or document, and collect an `Unjustified` error if it is empty.
 
-        As with `given`, call `refuse` before using the result.
+        As with `require`, call `refuse` before using the result.
         """
         if not value:
             self.add(Unjustified(says, under=under or self._under, field=field, path=path))
         return cast("T", value)
 
-    def paper[T](self, document: T | None, act: str, *, under: str | None = None) -> T:
+    def require_document[T](self, document: T | None, act: str, *, under: str | None = None) -> T:
         """Return a required supporting document, and collect an error if it is missing.
 
         `act` names the command in the Vietnamese error message.
         """
         says = both(f"{act} phải dẫn văn bản", "This act must cite a document.")
-        return self.basis(document, says, under=under, field="document")
+        return self.require_justification(document, says, under=under, field="document")
 
-    def reason(self, reason: str | None, act: str, *, under: str | None = None) -> str:
+    def require_reason(self, reason: str | None, act: str, *, under: str | None = None) -> str:
         """Return a required reason, and collect an error if it is empty.
 
         `act` names the command in the Vietnamese error message.
         """
         says = both(f"{act} phải nêu lý do", "This act needs a reason.")
-        return self.basis(reason, says, under=under, field="reason")
+        return self.require_justification(reason, says, under=under, field="reason")
 
-    def once(
+    def check_unique(
         self,
         codes: Iterable[Hashable],
         says: str = "{} ghi hai lần",
@@ -361,18 +361,18 @@ class Faults:
 
         The exception has the first error's code.
         """
-        if not self._found:
+        if not self._errors:
             return
-        first = self._found[0]
-        if len(self._found) > 1:
+        first = self._errors[0]
+        if len(self._errors) > 1:
             kind = next(k for k in type(first).__mro__ if "code" in vars(k))
             first = kind(first.says)
-            first.regulation = next((a.regulation for a in self._found if a.regulation), None)
-            first.tell([*dict.fromkeys(f for answer in self._found for f in answer.errors)])
+            first.regulation = next((a.regulation for a in self._errors if a.regulation), None)
+            first.tell([*dict.fromkeys(f for answer in self._errors for f in answer.errors)])
         raise first
 
 
-class _At:
+class _CollectingScope:
     """The context manager of `Faults.at`. It is reusable, since large commands enter it often."""
 
     __slots__ = ("_faults", "_path")
@@ -386,35 +386,37 @@ class _At:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: object
     ) -> bool | None:
-        if not isinstance(error, Refused | Conflict) or isinstance(error, Stale | Moved):
+        if not isinstance(error, Refused | Conflict) or isinstance(error, Stale | StreamChanged):
             return None
         self._faults.add(error, *self._path)
         return True
 
 
-def resting_on[T](document: T | None, reason: str | None, act: str, under: str) -> tuple[T, str]:
+def require_document_and_reason[T](
+    document: T | None, reason: str | None, act: str, under: str
+) -> tuple[T, str]:
     """Check that a command has both a supporting document and a reason, and return them.
 
     Raises Unjustified if either is missing. The error names the command as `act`, and cites the
     clause `under`.
     """
     faults = Faults(under)
-    paper = faults.paper(document, act)
-    stated_reason = faults.reason(reason, act)
+    paper = faults.require_document(document, act)
+    stated_reason = faults.require_reason(reason, act)
     faults.refuse()
     return paper, stated_reason
 
 
-def together(says: Sequence[str], extra_count: int = 0) -> str:
-    """Join error messages into one Vietnamese sentence, which lists at most `SHOWN` of them.
+def combine_messages(says: Sequence[str], extra_count: int = 0) -> str:
+    """Join error messages into one Vietnamese sentence that lists at most `MAX_LISTED_ERRORS`.
 
     `extra_count` is the number of further errors to include in the count.
 
-    >>> together(["thiếu lý do", "thiếu văn bản"])
+    >>> combine_messages(["thiếu lý do", "thiếu văn bản"])
     '2 chỗ chưa đúng: thiếu lý do; thiếu văn bản'
     """
     count = len(says) + extra_count
     if count == 1:
         return says[0]
-    others = f"; và {count - SHOWN} chỗ khác" if count > SHOWN else ""
-    return f"{count} chỗ chưa đúng: {'; '.join(says[:SHOWN])}{others}"
+    others = f"; và {count - MAX_LISTED_ERRORS} chỗ khác" if count > MAX_LISTED_ERRORS else ""
+    return f"{count} chỗ chưa đúng: {'; '.join(says[:MAX_LISTED_ERRORS])}{others}"

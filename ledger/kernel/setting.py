@@ -14,7 +14,7 @@ validity, like a membership.
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-Thing = tuple[object, ...]
+SettingKey = tuple[object, ...]
 """The key of a value that is set: its name, then the codes that identify the instance."""
 
 
@@ -31,19 +31,19 @@ class Sets(NamedTuple):
     """
     rows: str = ""
     """For an event that sets several values, the list field whose rows have `of` and `to`."""
-    by_paper: bool = True
+    is_dated_by_document: bool = True
     """Whether the cited document's date is the event's date. False if it may be an old document."""
     adds: bool = False
     """Whether the event changes the value by an amount. Two such events may come in any order."""
-    is_line: bool = False
+    changes_scorecard: bool = False
     """Whether the event changes a scorecard.
 
     Such an event is accepted out of date order, because it may be a further deduction.
     """
-    until: str = ""
+    cancelled_by: str = ""
     """The topic of an event that cancels this setting, if it has the same `identity`."""
 
-    def values(self, facts: Any) -> Iterator[tuple[Thing, object]]:  # noqa: ANN401 — its event
+    def values(self, facts: Any) -> Iterator[tuple[SettingKey, object]]:  # noqa: ANN401 — its event
         """Yield (key, new value) for each value that the event `facts` sets by this declaration."""
         for row in getattr(facts, self.rows) if self.rows else (facts,):
             value = tuple(getattr(row, name) for name in self.to.split()) or (facts.topic,)

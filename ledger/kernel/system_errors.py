@@ -7,7 +7,7 @@ from os import PathLike
 from pathlib import Path
 from shlex import quote
 
-NO_ROOM = frozenset({errno.ENOSPC, errno.EDQUOT})
+DISK_FULL_ERRNOS = frozenset({errno.ENOSPC, errno.EDQUOT})
 """Error numbers of a full disk, which disappear once there is space again."""
 
 _WORDS = {
@@ -30,33 +30,37 @@ _WORDS = {
 }
 
 
-def why(error: OSError) -> str:
+def os_error_reason(error: OSError) -> str:
     """Return the reason for an OS error in Vietnamese, without the file name.
 
     An error that has no translation here gives the system's own message.
 
-    >>> why(FileNotFoundError(errno.ENOENT, "No such file or directory", "so.tar"))
+    >>> os_error_reason(FileNotFoundError(errno.ENOENT, "No such file or directory", "so.tar"))
     'không có tệp này'
     """
     return _WORDS.get(error.errno or 0) or error.strerror or str(error)
 
 
-def in_words(error: OSError) -> str:
+def describe_os_error(error: OSError) -> str:
     """Describe an OS error in Vietnamese, prefixed with its file name if it has one.
 
-    >>> in_words(FileNotFoundError(errno.ENOENT, "No such file or directory", "so.tar"))
+    >>> describe_os_error(FileNotFoundError(errno.ENOENT, "No such file or directory", "so.tar"))
     'so.tar: không có tệp này'
     """
-    return why(error) if error.filename is None else f"{error.filename}: {why(error)}"
+    return (
+        os_error_reason(error)
+        if error.filename is None
+        else f"{error.filename}: {os_error_reason(error)}"
+    )
 
 
-def given_back(error: OSError, data: Path) -> str:
+def chown_advice(error: OSError, data: Path) -> str:
     """Return advice to `chown` the data directory, if `error` is a permission error inside it.
 
     Return "" for any other error. Such errors occur after the service or a command was run as root,
     which leaves files that belong to root.
 
-    >>> given_back(FileNotFoundError(errno.ENOENT, "", "/so/promises"), Path("/so"))
+    >>> chown_advice(FileNotFoundError(errno.ENOENT, "", "/so/promises"), Path("/so"))
     ''
     """
     if not isinstance(error, PermissionError) or not isinstance(error.filename, str | PathLike):
@@ -75,7 +79,7 @@ def account_name(uid: int) -> str:
         return str(uid)
 
 
-def is_there(path: Path) -> bool:
+def path_exists(path: Path) -> bool:
     """Return whether a path exists. Raises OSError if that is unknown, as when access is denied.
 
     `Path.exists` returns False in that case, so a key or a log would seem absent.

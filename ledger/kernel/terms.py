@@ -1,6 +1,10 @@
 """Field types that many events and commands share (từ dùng chung), with their labels and help text.
 
 A field that is used in one place only is declared there, as described in `ledger.kernel.fields`.
+
+`Called` gives the label, hint and example. `CodeOf` names the kinds of entity that a code refers
+to, and `BASIS` marks a supporting document. On an event position, `Topics` limits that event's
+type and `Link` marks a dependency on it. An `Erasable` or `Stated` field can be lawfully erased.
 """
 
 from typing import Annotated, Literal

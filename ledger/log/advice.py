@@ -1,6 +1,6 @@
-"""Messages for operators: what is safe, what has stopped and what to do.
+"""Messages for operators when the transparency log fails: what is safe, what stopped, what to do.
 
-docs/operator/incidents.md has a row for each.
+The log is a signed Merkle tree over the events. docs/operator/incidents.md has a row for each code.
 """
 
 from typing import NamedTuple
@@ -11,11 +11,11 @@ class Advice(NamedTuple):
 
     safe: str
     stopped: str
-    do: str
+    action: str
 
     def __str__(self) -> str:
         """Return it as one paragraph."""
-        return f"An toàn: {self.safe}. Đã dừng: {self.stopped}. Cần làm: {self.do}."
+        return f"An toàn: {self.safe}. Đã dừng: {self.stopped}. Cần làm: {self.action}."
 
 
 _RECORDED = "sự kiện vẫn được ghi và ký; điều đã công bố vẫn kiểm chứng được"
@@ -35,7 +35,7 @@ _TAMPERED = Advice(
     "vị trí đó được kiểm tra trước tiên",
 )
 
-_SPOILED = Advice(
+_STATE_CORRUPT = Advice(
     "mọi sự kiện và mọi điều đã công bố: kho này chỉ là trí nhớ của bộ tích hợp",
     "việc tích hợp và công bố",
     "dừng dịch vụ, chuyển thư mục log/integrator ra chỗ khác rồi khởi động lại: mọi mục được kiểm "
@@ -105,7 +105,7 @@ TROUBLES = {
 """Temporary problems; the log keeps trying."""
 
 ALARMS = {
-    "MEMORY": _SPOILED,
+    "MEMORY": _STATE_CORRUPT,
     "SECOND_LOG": Advice(
         "mọi sự kiện, và nhật ký ở thư mục kia",
         "việc ghi, tích hợp và công bố tại máy này",

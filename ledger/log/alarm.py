@@ -1,7 +1,7 @@
-"""Alarms: the log stops if a recorded event is missing or differs from what was signed.
+"""Alarms: the transparency log stops if an event is missing or differs from what was signed.
 
-After an alarm nothing more is integrated until a person has investigated and restarted the log,
-which then checks the same place first. A file keeps the list of all alarms.
+After an alarm no event is added to the log until a person has investigated and restarted it. The
+log then checks the same place first. A file keeps the list of all alarms.
 """
 
 import json
@@ -10,7 +10,7 @@ from pathlib import Path
 from ledger.kernel import durable
 
 
-class StampAway(Exception):  # noqa: N818 — the world
+class TimestampUnavailable(Exception):  # noqa: N818 — the world
     """The time-stamping authority gives no timestamp now; retry later. In Vietnamese."""
 
 

@@ -1,7 +1,10 @@
 """An appointed witness: one that cosigns all logs of an operator without being told their keys.
 
+A log is a signed Merkle tree over a ledger's events, and a witness is a service that cosigns its
+root. The log's policy file (C2SP tlog-policy) lists the witnesses and the quorum that must cosign.
+
 The witness gives the operator one file with its address, its public key and a secret. Each log's
-policy then has an address of its own for that witness:
+policy then has an address of its own for that witness, which ends with a "voucher":
 
     <address>/logs/<the log's public key, base64url>/<HMAC-SHA-256 of that key under the secret>
 
@@ -24,17 +27,17 @@ from ledger.kernel import durable
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.guard import policy_of
-from ledger.log.view import ABOUT_LINE, INDEPENDENT, SAME_OPERATOR, LogView
-from ledger.log.web import OK, NoAnswer, below, send_request
+from ledger.log.view import INDEPENDENT, SAME_OPERATOR, WITNESS_COMMENT, LogView
+from ledger.log.web import OK, NoAnswer, join_url, send_request
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import VerifierKey
-from ledger.proofs.merkle.policy import NONE, Policy
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.policy import NO_QUORUM, Policy
+from ledger.proofs.merkle.strict_parsing import MerkleError
 
 APPOINTED = "nhan-chung-chung"
 """The name of the appointed witness in a policy."""
 _GROUP = "du-ca-nhan-chung-chung"
-_CALLED_MOST = 100
+_MAX_NAME_LENGTH = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,11 +59,11 @@ class Appointment:
             faults.append("địa chỉ của nhân chứng phải có dạng http://máy:cổng hoặc https://máy")
         if not _is_witness(self.key):
             faults.append("key phải là khóa công khai của một nhân chứng")
-        if not (self.called.strip() and self.called[:_CALLED_MOST] == self.called) or (
-            not self.called.isprintable()
-        ):
+        name = self.called
+        if not name.strip() or len(name) > _MAX_NAME_LENGTH or not name.isprintable():
             faults.append(
-                f"cần tên cơ quan giữ nhân chứng (--called): một dòng, tối đa {_CALLED_MOST} ký tự"
+                f"cần tên cơ quan giữ nhân chứng (--called): một dòng, "
+                f"tối đa {_MAX_NAME_LENGTH} ký tự"
             )
         if faults:
             raise CannotRun("; ".join(faults))
@@ -82,22 +85,23 @@ class Appointment:
     def address_for(self, log: str) -> str:
         """Return the witness's submission prefix for the log with this public key."""
         encoded_key = urlsafe_b64encode(log.encode()).decode()
-        return below(self.address, f"logs/{encoded_key}/{_voucher(self.secret, encoded_key)}")
+        return join_url(self.address, f"logs/{encoded_key}/{_voucher(self.secret, encoded_key)}")
 
     def expect_answer(self) -> None:
         """Raise CannotRun unless this witness answers at the address and accepts the secret."""
         try:
-            answer = send_request(below(self.address_for(self.key), "key"))
+            answer = send_request(join_url(self.address_for(self.key), "key"))
         except NoAnswer as away:
             reason = str(away).rpartition("/key: ")[2]
             raise CannotRun(f"không gặp được nhân chứng ở {self.address}: {reason}") from None
+        # The witness answers with its public key; `words` is the body, cut to 300 characters.
         if answer.status != OK or answer.words() != self.key[:300]:
             raise CannotRun(
                 f"ở {self.address} không phải nhân chứng đã in tệp này, hoặc tệp đã cũ "
                 f"({answer.status} {answer.words()})"
             )
 
-    def enter(self, view: LogView, origin: str) -> None:
+    def add_to_policy(self, view: LogView, origin: str) -> None:
         """Add the witness to a log's policy, and require it besides the existing quorum.
 
         It replaces an earlier appointed witness. Raises PolicyUnusable if the policy cannot be
@@ -108,21 +112,23 @@ class Appointment:
         logs = [key for key in policy.logs if key.name == origin]
         if not logs:
             raise MerkleError(f"chính sách không có nhật ký {origin}")
-        name = next((n for n, key in policy.witnesses.items() if key.text() == self.key), APPOINTED)
+        # If the policy already lists this key, the witness keeps the name that it has there.
+        listed_names = (name for name, key in policy.witnesses.items() if key.text() == self.key)
+        name = next(listed_names, APPOINTED)
         kind = INDEPENDENT if self.independent else SAME_OPERATOR
         entry = [
-            f"{ABOUT_LINE}{name} {kind} {self.called}",
+            f"{WITNESS_COMMENT}{name} {kind} {self.called}",
             f"witness {name} {self.key} {self.address_for(logs[0].text())}",
         ]
+        is_new = name not in policy.witnesses
         lines = []
         for line in before.decode("utf-8", "surrogateescape").split("\n"):
             words = line.split()
             if words[:2] == ["witness", name]:
                 lines += entry
-            elif words[:1] == ["quorum"] and name not in policy.witnesses:
-                both = [f"group {_GROUP} all {policy.quorum} {name}", f"quorum {_GROUP}"]
-                lines += entry + ([f"quorum {name}"] if policy.quorum == NONE else both)
-            elif not line.startswith(f"{ABOUT_LINE}{name} "):
+            elif words[:1] == ["quorum"] and is_new:
+                lines += entry + _quorum_lines(policy.quorum, name)
+            elif not line.startswith(f"{WITNESS_COMMENT}{name} "):  # `entry` has the new comment
                 lines.append(line)
         after = "\n".join(lines).encode("utf-8", "surrogateescape")
         if after != before:
@@ -130,7 +136,14 @@ class Appointment:
             durable.replace(policy_file(view.directory), after)
 
 
-def appointed_at(view: LogView) -> str | None:
+def _quorum_lines(old_quorum: str, witness: str) -> list[str]:
+    """Return the lines of a policy that require a witness in addition to the old quorum."""
+    if old_quorum == NO_QUORUM:
+        return [f"quorum {witness}"]
+    return [f"group {_GROUP} all {old_quorum} {witness}", f"quorum {_GROUP}"]
+
+
+def appointed_witness_address(view: LogView) -> str | None:
     """Return the address of the appointed witness in a log's policy; None if it has none."""
     with suppress(MerkleError):
         if (policy := view.policy()) and APPOINTED in policy.urls:
@@ -138,14 +151,16 @@ def appointed_at(view: LogView) -> str | None:
     return None
 
 
-def release(view: LogView) -> None:
-    """Undo `Appointment.enter`. Raises CannotRun if hand edits made the policy depend on it."""
+def remove_appointed_witness(view: LogView) -> None:
+    """Undo `Appointment.add_to_policy`. Raises CannotRun if a hand-edited policy depends on it."""
     policy = policy_of(view)
     file = policy_file(view.directory)
-    replacements = {f"witness {APPOINTED}": "", f"{ABOUT_LINE}{APPOINTED}": ""}
-    replacements[f"quorum {APPOINTED}"] = f"quorum {NONE}\n"
+    # A line that starts with a key is replaced by the value; "" deletes it.
+    replacements = {f"witness {APPOINTED}": "", f"{WITNESS_COMMENT}{APPOINTED}": ""}
+    replacements[f"quorum {APPOINTED}"] = f"quorum {NO_QUORUM}\n"
     if (group := policy.groups.get(_GROUP)) and group.members[1:] == (APPOINTED,):
-        replacements |= {f"group {_GROUP}": "", f"quorum {_GROUP}": f"quorum {group.members[0]}\n"}
+        old_quorum = group.members[0]  # the group is as `_quorum_lines` wrote it
+        replacements |= {f"group {_GROUP}": "", f"quorum {_GROUP}": f"quorum {old_quorum}\n"}
     text = "".join(
         next((new for old, new in replacements.items() if re.match(rf"{old}\s", line)), line)
         for line in file.read_text("utf-8", "surrogateescape").splitlines(keepends=True)
@@ -161,7 +176,7 @@ def secret_file(directory: Path) -> Path:
     return directory / "witness" / "secret"
 
 
-def vouched_for(secret: str, encoded_key: str, voucher: str) -> VerifierKey | None:
+def vouched_key(secret: str, encoded_key: str, voucher: str) -> VerifierKey | None:
     """Return the key in an address of `address_for`; None if it was not made with the secret."""
     if secret and hmac.compare_digest(voucher.encode(), _voucher(secret, encoded_key).encode()):
         with suppress(ValueError, MerkleError):

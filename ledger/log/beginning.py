@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ledger.kernel import durable
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.log.alarm import CannotRun
 from ledger.log.signer import Signer
 from ledger.log.witness import Witness
@@ -21,7 +21,7 @@ from ledger.proofs.signing.keys import SigningKey
 APP_LINE = "# thidua-app "
 """Prefix of the comment lines in a policy that name an application key."""
 
-HERE = "nhan-chung-tai-cho"
+LOCAL_WITNESS = "nhan-chung-tai-cho"
 """The name of the local witness in the policy that is created at the first start."""
 
 
@@ -50,18 +50,18 @@ def begin(
 
     Raises PolicyUnusable if the log has signed something and has no policy.
     """
-    if is_there(policy_file(directory)):
+    if path_exists(policy_file(directory)):
         return
     durable.make_directory(directory)
     with (directory / "lock").open("ab") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # two hosts may start at once
-        if is_there(policy_file(directory)):
+        if path_exists(policy_file(directory)):
             return
-        if signer.begun() and signer.last().size:
-            raise PolicyUnusable(missing(directory))
-        if not signer.begun():
+        if signer.has_state() and signer.last().size:
+            raise PolicyUnusable(missing_policy_message(directory))
+        if not signer.has_state():
             signer.begin()
-        if not is_there(witness_file(directory)):
+        if not path_exists(witness_file(directory)):
             Witness.begin(witness_file(directory))
         text = first_policy(apps, log, witness)
         durable.replace(policy_file(directory), text.encode())
@@ -74,11 +74,12 @@ def first_policy(apps: Iterable[VerifierKey], log: SigningKey, witness: SigningK
         "# Chính sách nhân chứng (https://c2sp.org/tlog-policy). Nhân chứng chạy cùng máy không\n"
         "# chứng minh được gì trước chính người quản trị máy đó: hãy thêm nhân chứng của cơ quan\n"
         "# khác (dòng witness có địa chỉ) và đổi dòng quorum.\n"
-        f"{app_lines}log {log.vkey}\nwitness {HERE} {witness.vkey}\nquorum {HERE}\n"
+        f"{app_lines}log {log.vkey}\nwitness {LOCAL_WITNESS} {witness.vkey}\n"
+        f"quorum {LOCAL_WITNESS}\n"
     )
 
 
-def missing(directory: Path) -> str:
+def missing_policy_message(directory: Path) -> str:
     """Return the message for an operator whose log has no policy."""
     return (
         f"không có chính sách nhân chứng {policy_file(directory)}. Sự kiện vẫn được ghi và an "

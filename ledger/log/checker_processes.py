@@ -1,7 +1,9 @@
 """Processes that check events in parallel when many wait to be integrated.
 
-Each reads its own rows. They are started as new processes and not forked, because the service has
-threads. They exchange pickled values over pipes, and exit when the integrator closes their input.
+The integrator appends recorded events, as leaves, to the transparency log's Merkle tree. Each
+process reads its own range of rows, and `sound` returns their valid leaves up to the first error.
+They are started as new processes and not forked, because the service has threads. They exchange
+pickled values over pipes, and exit when the integrator closes their input.
 """
 
 import errno
@@ -15,7 +17,14 @@ from typing import IO, Any, Self
 import psycopg
 
 from ledger.log.alarm import Alarm
-from ledger.log.entry_checks import Checked, CheckedEntry, Span, Trust, connect_to_journal, sound
+from ledger.log.entry_checks import (
+    CheckedBatch,
+    CheckedEntry,
+    Span,
+    Trust,
+    connect_to_journal,
+    sound,
+)
 
 _AHEAD = 3
 """How many ranges per process may be in progress or wait to be integrated."""
@@ -29,53 +38,53 @@ class Checkers:
     def __init__(self, conninfo: str, trust: Trust, processes: int) -> None:
         """Take the service's address, the keys to check against, and the number of processes."""
         self._request = conninfo, trust
-        self._many = processes
-        self._running: list[subprocess.Popen[bytes]] = []
-        self._collected = False
+        self._process_count = processes
+        self._processes: list[subprocess.Popen[bytes]] = []
+        self._was_gc_enabled = False
 
     def __enter__(self) -> Self:
         """Start the processes, and pause the cyclic garbage collector.
 
         Their results hold no reference cycles.
         """
-        self._collected = gc.isenabled()
+        self._was_gc_enabled = gc.isenabled()
         gc.disable()
         command = [sys.executable, "-c", f"from {__name__} import serve; serve()"]
-        for _ in range(self._many):
+        for _ in range(self._process_count):
             running = subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
                 command,
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 start_new_session=True,  # only the service handles an interrupt
             )
-            self._running.append(running)
+            self._processes.append(running)
             _send(_pipe(running.stdin), self._request)
         return self
 
     def __exit__(self, *_: object) -> None:
         """Kill the processes, even if they are working: they only read."""
-        if self._collected:
+        if self._was_gc_enabled:
             gc.enable()
-        for running in self._running:
+        for running in self._processes:
             running.kill()
             running.communicate()
-        self._running.clear()
+        self._processes.clear()
 
-    def checked(self, spans: Sequence[Span]) -> Iterator[Checked]:
+    def check_spans(self, spans: Sequence[Span]) -> Iterator[CheckedBatch]:
         """Yield the checked leaves of ranges of positions, in order.
 
         Raises psycopg.Error if the database failed, and BrokenPipeError if a process was killed.
         """
-        ahead = _AHEAD * self._many
+        ahead = _AHEAD * self._process_count
         for index in range(len(spans) + ahead):
             if index < len(spans):
-                _send(_pipe(self._running[index % self._many].stdin), spans[index])
+                _send(_pipe(self._processes[index % self._process_count].stdin), spans[index])
             # `ahead` is a multiple of the process count, so this is the process that was given the
             # range `index - ahead`.
             if index >= ahead:
-                yield self._answer(_pipe(self._running[index % self._many].stdout))
+                yield self._answer(_pipe(self._processes[index % self._process_count].stdout))
 
-    def _answer(self, pipe: IO[bytes]) -> Checked:
+    def _answer(self, pipe: IO[bytes]) -> CheckedBatch:
         try:
             answer: _CheckedColumns | psycopg.Error = pickle.load(pipe)  # noqa: S301 — of our own process
         except EOFError:

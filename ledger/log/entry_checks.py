@@ -23,16 +23,16 @@ from ledger.journal.canonical import read_canonical
 from ledger.journal.server.connecting import CONNECT_SECONDS, connect
 from ledger.journal.server.replication import WatchedConnection
 from ledger.log.alarm import Alarm
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.strict_parsing import MalformedText
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
     Entry,
     commitment_to,
     instant,
-    leaf_linked,
+    linked_leaf_of,
     message_over,
     oid_of,
-    signature_if_made,
+    signature_if_matching,
 )
 from ledger.proofs.signing.signatures import verify
 
@@ -69,7 +69,7 @@ class CheckedEntry(NamedTuple):
     oid: bytes
     version: int
     previous: bytes | None
-    at: datetime
+    recorded_at: datetime
     topic: str = ""
 
     @property
@@ -78,7 +78,7 @@ class CheckedEntry(NamedTuple):
         return self.topic == ClockConfirmed.topic
 
 
-Checked = tuple[list[CheckedEntry], Alarm | None]
+CheckedBatch = tuple[list[CheckedEntry], Alarm | None]
 """The valid leaves up to the first error, and that error."""
 
 Span = tuple[int, int]
@@ -89,7 +89,7 @@ class Reign(NamedTuple):
     """The position from which an application key signs, until the next key takes over."""
 
     first: int
-    k: str
+    key_id: str
 
 
 class Trust(NamedTuple):
@@ -101,14 +101,14 @@ class Trust(NamedTuple):
     signatures: bool = True
     """Whether signatures are checked; the product always checks them."""
     reigns: tuple[Reign, ...] = ()
-    """In order, since key changes are recorded. Before the first one, any known key may sign."""
+    """In order. Before the first, any known key may sign except those of the later reigns."""
 
-    def may(self, key_id: str, position: int) -> bool:
+    def may_sign(self, key_id: str, position: int) -> bool:
         """Say whether a key may have signed an event, according to the recorded key changes."""
         for reign in reversed(self.reigns):
             if reign.first <= position:
-                return key_id == reign.k
-        return all(key_id != reign.k for reign in self.reigns[1:])
+                return key_id == reign.key_id
+        return all(key_id != reign.key_id for reign in self.reigns[1:])
 
 
 def connect_to_journal(conninfo: str) -> WatchedConnection:
@@ -118,7 +118,7 @@ def connect_to_journal(conninfo: str) -> WatchedConnection:
     )
 
 
-def sound(connection: Connection[TupleRow], first: int, last: int, trust: Trust) -> Checked:
+def sound(connection: Connection[TupleRow], first: int, last: int, trust: Trust) -> CheckedBatch:
     """Return the valid leaves of these positions up to the first error, and that error."""
     cursor = connection.cursor(binary=True)
     rows = map(RecordedRow._make, cursor.execute(_ROWS, (first, last), prepare=False).fetchall())
@@ -164,16 +164,16 @@ def _check_by_rebuilding(
     """
     leaf = leaf_hash(data)
     oid, oid_hex = _oid_of(key, row.stream)
-    previous = None if row.version == 1 else leaf_linked(data)
+    previous = None if row.version == 1 else linked_leaf_of(data)
     commitment = commitment_to(row.salt, row.state)
-    signature_parts = signature_if_made(
+    signature_parts = signature_if_matching(
         data, row.recorded_at, commitment, oid_hex, row.version, previous
     )
     if signature_parts is None or leaf != row.leaf or not _columns_match(row):
         return None
     key_id, unsigned_entry, sig = signature_parts
     name = key_id.decode("latin-1")
-    app = trust.apps.get(name) if trust.may(name, row.position) else None
+    app = trust.apps.get(name) if trust.may_sign(name, row.position) else None
     message = message_over(unsigned_entry, trust.origin)
     if app is None or (trust.signatures and not verify(app, message, sig)):
         return None
@@ -188,6 +188,7 @@ def _check_by_parsing(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -
     except MalformedText as error:
         raise Alarm("ENTRY_MALFORMED", str(error), position) from None
     leaf = leaf_hash(data)
+    # Entry fields: c = commitment, k = key id, ov = stream version, p = the stream's previous leaf.
     for code, wrong, says in (
         ("LEAF", leaf != row.leaf, "giá trị băm không phải của mục"),
         ("COLUMNS", not _columns_match(row), "các cột khác với nội dung được ký"),
@@ -203,7 +204,7 @@ def _check_by_parsing(row: RecordedRow, data: bytes, key: bytes, trust: Trust) -
         ),
         ("TIME", entry.at != row.recorded_at, "giờ ghi khác với mục"),
         ("APP_KEY", entry.k not in trust.apps, f"mục ký bằng khóa lạ {entry.k}"),
-        ("APP_KEY", not trust.may(entry.k, position), f"khóa {entry.k} không được ký ở đây"),
+        ("APP_KEY", not trust.may_sign(entry.k, position), f"khóa {entry.k} không được ký ở đây"),
     ):
         if wrong:
             raise Alarm(code, f"sự kiện số {position}: {says}", position)

@@ -1,12 +1,14 @@
 """The guard: refuse new events if the ledger lacks events that were signed or witnessed.
 
-It runs at each start and before each command that records. It compares the sizes and roots that the
-signer, the witnesses and the published files hold with the tree here, and some of the tree's
-leaves, including the last, with the database. It needs no secret and writes nothing here. A witness
-that has cosigned nothing yet cosigns the published checkpoint that it is shown.
+Such a ledger is «behind», for example after a restore from an old backup. Its events are the leaves
+of a Merkle tree (the log, named by its `origin`), whose hashes are stored in files ("tiles"). An
+event is "integrated" once it is in that tree. A checkpoint is the tree's signed size and root.
 
-The ledger is «behind» if it lacks such events. A promise is the record, in a file outside
-the database, of an event that was confirmed to a user.
+The guard runs at each start and before each command that records. It compares the sizes and roots
+that the signer, the witnesses and the published files hold with the tree here, and the tree's last
+leaf with the database. It needs no secret and writes nothing here. A witness that has cosigned
+nothing yet cosigns the published checkpoint that it is shown. A promise is the record, in a file
+outside the database, of an event that was confirmed to a user.
 """
 
 import sqlite3
@@ -22,21 +24,26 @@ from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.journal.server.connecting import expect_primary
 from ledger.kernel.bilingual import both
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.log.advice import ALARMS
 from ledger.log.alarm import Alarm, CannotRun
-from ledger.log.beginning import PolicyUnusable, missing, policy_file
+from ledger.log.beginning import PolicyUnusable, missing_policy_message, policy_file
 from ledger.log.entry_checks import connect_to_journal
-from ledger.log.feeder import UNTOLD, Feeder
+from ledger.log.feeder import UNKNOWN_ROOT, Feeder
 from ledger.log.restored import restore_mark
-from ledger.log.signer import Signed, SignerAway, SignerRefuses, SignerStateLost
-from ledger.log.succession import common_part, first_of, follows_another, promise_file_of
-from ledger.log.tree_state import Growing, growing_file
+from ledger.log.signer import SignedTree, SignerAway, SignerRefuses, SignerStateLost
+from ledger.log.succession import (
+    first_log_directory,
+    follows_another,
+    last_shared_position,
+    promise_file_of,
+)
+from ledger.log.tree_state import IntegratedTree, last_leaf, tree_state_file
 from ledger.log.view import LogView
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proofs import root_from_tiles
-from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError, ProofError
-from ledger.proofs.merkle.tiles import WIDTH, TileReader
+from ledger.proofs.merkle.strict_parsing import MerkleError, ProofError
+from ledger.proofs.merkle.tiles import TileReader
 from ledger.proofs.signing.promises import last_promised
 
 
@@ -51,12 +58,12 @@ class KnownTree(NamedTuple):
     root: bytes
 
 
-class Keepers(NamedTuple):
+class CheckpointHolders(NamedTuple):
     """Where checkpoints of one log are stored: its files, its signer, the policy's witnesses."""
 
     view: LogView
     origin: str
-    signed: Callable[[], Signed]
+    signed: Callable[[], SignedTree]
     witnesses: Callable[[Policy], Feeder]
 
     def known_trees(self) -> dict[str, KnownTree]:
@@ -68,7 +75,7 @@ class Keepers(NamedTuple):
         trees = {}
         try:
             with suppress(SignerAway, SignerStateLost, OSError):
-                trees["người ký"] = KnownTree(*self.signed())
+                trees["người ký"] = KnownTree(*self.signed())  # "the signer"
         except SignerRefuses as refused:
             raise Alarm("SIGNER_REFUSES", str(refused)) from None
         latest = None
@@ -77,9 +84,8 @@ class Keepers(NamedTuple):
                 checkpoint = latest.checkpoint
                 trees["điểm kiểm đã công bố"] = KnownTree(checkpoint.size, checkpoint.root)
         note = latest.note if latest else None
-        for name, last_checkpoint in (
-            self.witnesses(policy_of(self.view)).kept(self.origin, note).items()
-        ):
+        feeder = self.witnesses(policy_of(self.view))
+        for name, last_checkpoint in feeder.last_cosigned(self.origin, note).items():
             trees[f"nhân chứng {name}"] = KnownTree(last_checkpoint.size, last_checkpoint.root)
         return trees
 
@@ -99,29 +105,30 @@ def policy_of(view: LogView) -> Policy:
     except MerkleError as error:
         raise PolicyUnusable(f"{policy_file(view.directory)}: {error}") from None
     if policy is None:
-        raise PolicyUnusable(missing(view.directory))
+        raise PolicyUnusable(missing_policy_message(view.directory))
     return policy
 
 
-def refuse_behind(conninfo: str, keepers: Keepers) -> None:
+def refuse_behind(conninfo: str, keepers: CheckpointHolders) -> None:
     """Raise LedgerBehind if the ledger lacks events that others have stored, or differs from them.
 
-    A restored copy that may lack events is refused too. Raises CannotRun if the stored
-    checkpoints contradict each other. They are read before the ledger, because the log may be
-    growing meanwhile.
+    A restored copy that may lack events is refused too. Raises CannotRun if the log's own state or
+    policy is unusable, the signer belongs to another log, or a successor has replaced this log. The
+    stored trees are read before the ledger, because the log may be growing meanwhile.
     """
-    if copy := restore_mark(first_of(keepers.view.directory)):
+    if copy := restore_mark(first_log_directory(keepers.view.directory)):
         raise LedgerBehind(copy.says())
-    file, view = growing_file(keepers.view.directory), keepers.view
+    view = keepers.view
+    file = tree_state_file(view.directory)
     try:
-        if is_there(file):
-            with closing(Growing(file)) as tree:
-                read_tile = tree.over(view.tile)
-                _compare(
-                    conninfo, keepers.origin, _trees_and_promises(keepers), tree.size, read_tile
-                )
+        if path_exists(file):
+            with closing(IntegratedTree(file)) as tree:
+                read_tile = tree.tile_reader(view.tile)
+                known_trees = _trees_and_promises(keepers)
+                _compare(conninfo, keepers.origin, known_trees, tree.size, read_tile)
         else:
-            _compare(conninfo, keepers.origin, _trees_and_promises(keepers), 0, view.tile)
+            known_trees = _trees_and_promises(keepers)
+            _compare(conninfo, keepers.origin, known_trees, integrated_size=0, read_tile=view.tile)
     except Alarm as alarm:
         raise CannotRun(f"{alarm.words}. {ALARMS[alarm.code]}") from None
     except sqlite3.Error as error:
@@ -136,32 +143,34 @@ def refuse_behind(conninfo: str, keepers: Keepers) -> None:
         ) from None
 
 
-def _trees_and_promises(keepers: Keepers) -> Mapping[str, KnownTree]:
+def _trees_and_promises(keepers: CheckpointHolders) -> Mapping[str, KnownTree]:
     """Return what is stored about the log, and how many events were confirmed to users.
 
     The newest confirmed events may not be in any checkpoint yet. If others were recorded in their
     place, the log would stop for good at the first broken promise.
     """
     promised_size = last_promised(promise_file_of(keepers.view.directory))
-    return {**keepers.known_trees(), "sổ hứa": KnownTree(promised_size, UNTOLD)}
+    return {**keepers.known_trees(), "sổ hứa": KnownTree(promised_size, UNKNOWN_ROOT)}
 
 
 def _expect_recorded(connection: Connection[TupleRow], origin: str) -> None:
-    """Check that the log here is the one that the ledger currently uses."""
+    """Raise unless the log here is the ledger's current one; a restore may begin a successor."""
     new_logs = successors(connection)
-    if common_part(origin, new_logs) is not None:
+    is_superseded = last_shared_position(origin, new_logs) is not None
+    if is_superseded:
         raise CannotRun(
             f"sổ đã mở nhật ký {new_logs[-1].origin}, mà thư mục log ở đây mới có {origin}. "
             "Chưa ghi gì. Hãy khôi phục thư mục log mới hơn (gồm log/successors); nếu nhật ký mới "
             "chưa từng chạy ở đâu, chạy «thidua log succeed» không kèm --as để lập nó tại đây"
         )
+    # The log here is a successor, but the ledger lacks the event that began it.
     if follows_another(origin) and all(origin != event.origin for event in new_logs):
-        raise _behind(f"sổ chưa có việc mở nhật ký {origin} đang dùng ở đây")
+        raise _behind_error(f"sổ chưa có việc mở nhật ký {origin} đang dùng ở đây")
 
 
 @contextmanager
-def _judging(conninfo: str) -> Iterator[Connection[TupleRow]]:
-    """Yield a connection; a standby or a deposed primary that is behind counts as away."""
+def _connect_for_check(conninfo: str) -> Iterator[Connection[TupleRow]]:
+    """Yield a connection; LedgerBehind becomes a connection error if it is not to the primary."""
     with connect_to_journal(conninfo) as connection:
         try:
             yield connection
@@ -178,32 +187,34 @@ def _compare(
     read_tile: TileReader,
 ) -> None:
     """Raise LedgerBehind unless the database matches the stored trees and the integrated one."""
-    with _judging(conninfo) as connection:
+    with _connect_for_check(conninfo) as connection:
         _expect_recorded(connection, origin)
         head = last_position(connection)
         for keeper, tree in known_trees.items():
             if tree.size > head:
-                raise _behind(f"{keeper} có {tree.size} sự kiện, sổ chỉ có {head}")
+                raise _behind_error(f"{keeper} có {tree.size} sự kiện, sổ chỉ có {head}")
         if integrated_size > head:
-            raise _behind(f"nhật ký đã tích hợp {integrated_size} sự kiện, sổ chỉ có {head}")
+            raise _behind_error(f"nhật ký đã tích hợp {integrated_size} sự kiện, sổ chỉ có {head}")
         try:
-            _refuse_others(known_trees, integrated_size, read_tile)
+            _refuse_other_roots(known_trees, integrated_size, read_tile)
             is_same = not integrated_size or _has_last_leaf(connection, integrated_size, read_tile)
         except ProofError:
             return  # tiles are missing: the log reports that, and cannot publish
         if not is_same:
-            finding = _behind(f"mục số {integrated_size} trong sổ không còn là mục đã tích hợp")
+            finding = _behind_error(
+                f"mục số {integrated_size} trong sổ không còn là mục đã tích hợp"
+            )
             raise LastEntryDiffers(f"{finding}. Nếu «thidua verify» báo sổ bị sửa: {WHAT_TO_DO}")
 
 
-def _refuse_others(
+def _refuse_other_roots(
     known_trees: Mapping[str, KnownTree], integrated_size: int, read_tile: TileReader
 ) -> None:
     """Raise LedgerBehind if anybody stores another root than the integrated tree gives."""
     for keeper, tree in known_trees.items():
-        comparable = tree.root != UNTOLD and tree.size <= integrated_size
+        comparable = tree.root != UNKNOWN_ROOT and tree.size <= integrated_size
         if comparable and root_from_tiles(tree.size, read_tile) != tree.root:
-            raise _behind(f"{keeper} giữ gốc khác của cây {tree.size} sự kiện")
+            raise _behind_error(f"{keeper} giữ gốc khác của cây {tree.size} sự kiện")
 
 
 def _has_last_leaf(connection: Connection[TupleRow], size: int, read_tile: TileReader) -> bool:
@@ -211,12 +222,11 @@ def _has_last_leaf(connection: Connection[TupleRow], size: int, read_tile: TileR
 
     An earlier entry that differs then is a forgery, which reads refuse and `thidua repair` mends.
     """
-    tile, offset = divmod(size - 1, WIDTH)
     row = connection.execute("select leaf from ledger.entries where position = %s", (size,))
-    return row.fetchone() == (read_tile(0, tile, offset + 1)[-HASH_BYTES:],)
+    return row.fetchone() == (last_leaf(size, read_tile),)
 
 
-def _behind(finding: str) -> LedgerBehind:
+def _behind_error(finding: str) -> LedgerBehind:
     return LedgerBehind(
         both(
             f"Không ghi tiếp được: {finding}. {ALARMS['BEHIND']}",

@@ -1,19 +1,20 @@
-"""The log's home: the one directory that holds a ledger's log and its promises (ADR 49).
+"""Ensure that all hosts of a ledger use the same directory for its log: its "home" (ADR 49).
 
-The file `log-home` in that directory lists random marks, each with the machine that added it. The
-database names the newest mark and the file's inode. Hosts that share the directory see both; an
-empty directory lacks the mark, and a copy has another inode. A machine that is new to the directory
-adds a mark, so of two cloned disks only one stays the home.
+The log is the transparency log: a Merkle tree of the events, kept in files outside the database.
+Beside it are the promises, which record each event that was confirmed to a user. A host with an
+empty or copied directory would start a second log, so it is refused.
 
-This guards against mistakes. A rollback is seen by the files themselves, whatever the row says.
+The file `log-home` in the home lists random marks, each with the machine that added it. A database
+row names the newest mark and the file's inode. Hosts that share the directory see both; an empty
+directory lacks the mark, and a copy has another inode. A machine that is new to the directory adds
+a mark, so of two cloned disks only one stays the home.
 
-The row is not in backups, so a restored ledger takes the first directory that starts.
+This guards against mistakes. A database rollback is detected from the files, whatever the row says.
+The row is not in backups, so a restored ledger adopts the first directory that it starts with.
 
 The directory may be on NFS. Promises are therefore read and written under `flock`, since `O_APPEND`
-is not atomic there, and the integrator's SQLite file does not use WAL mode. After a host dies, the
-takeover waits for its NFS lease.
-
-A promise is the record, outside the database, of an event that was confirmed to a user.
+is not atomic there, and the SQLite file of the integrator (the process that extends the log) does
+not use WAL mode. After a host dies, the takeover waits for its NFS lease.
 """
 
 import os
@@ -30,17 +31,21 @@ from psycopg.rows import tuple_row
 
 from ledger.kernel import durable
 from ledger.log.alarm import Alarm, CannotRun
-from ledger.log.integrator import Elsewhere, hold_directory, lock_log
-from ledger.log.succession import directories
+from ledger.log.integrator import IntegratorBusy, hold_directory, lock_log
+from ledger.log.succession import log_directories
 
 _FILE = "log-home"
-_HERE = (
+# A standby has the same oids and a copied database has others, so a copy ignores the stored row.
+_THIS_DATABASE = (
     "(select oid from pg_database where datname = current_database())"
     " || '/' || 'desk.log_home'::regclass::oid"
 )
-_SELECT_HOME = f"select mark, inode, machine, path from desk.log_home where written_in = {_HERE}"  # noqa: S608 — constants
-_KEEP = (
-    f"insert into desk.log_home values (true, %s, %s, %s, %s, {_HERE}) on conflict (single)"  # noqa: S608 — constants
+_SELECT_HOME = (
+    f"select mark, inode, machine, path from desk.log_home where written_in = {_THIS_DATABASE}"  # noqa: S608 — constants
+)
+_UPSERT_HOME = (
+    f"insert into desk.log_home values (true, %s, %s, %s, %s, {_THIS_DATABASE})"  # noqa: S608 — constants
+    f" on conflict (single)"
     " do update set mark = excluded.mark, inode = excluded.inode, machine = excluded.machine,"
     " path = excluded.path, written_in = excluded.written_in"
 )
@@ -49,7 +54,7 @@ _ONE_AT_A_TIME = (
     "select set_config('synchronous_commit', 'local', true),"
     " pg_advisory_xact_lock(hashtextextended('thidua.log-home', 0))"
 )
-_SECOND = (
+_SECOND_LOG_MESSAGE = (
     "Mỗi sổ chỉ có một nhật ký, và nhật ký của sổ này ở thư mục {path} (máy {machine}); {here} "
     "{what}. Chưa ghi gì. Các máy phải dùng chung chính thư mục đó, gồm log, promises và log-home: "
     "gắn nó vào máy này rồi đặt THIDUA_SHARED (docs/operator/two-hosts.md). Chỉ khi thư mục đó "
@@ -71,7 +76,9 @@ class _HomeRow(NamedTuple):
 
     def refusal(self, directory: Path, problem: str) -> SecondLog:
         host = self.machine.rpartition("/")[0]
-        return SecondLog(_SECOND.format(path=self.path, machine=host, here=directory, what=problem))
+        return SecondLog(
+            _SECOND_LOG_MESSAGE.format(path=self.path, machine=host, here=directory, what=problem)
+        )
 
 
 def expect_home(connection: Connection[Any], directory: Path) -> None:
@@ -141,7 +148,10 @@ def _check_home(connection: Connection[Any], directory: Path) -> _HomeRow | None
 
 
 def _has_moved(home: _HomeRow, directory: Path) -> bool:
-    """Say whether the home was on this machine, and no other directory is left in its place."""
+    """Say whether the home was moved to `directory` on this machine, rather than copied.
+
+    It was if the recorded path is `directory` itself, or no longer has the home's mark.
+    """
     if home.machine != _machine():
         return False
     former = Path(home.path)
@@ -160,8 +170,11 @@ def _is_up_to_date(home: _HomeRow | None, directory: Path) -> bool:
 
 
 def _runs_elsewhere(connection: Connection[Any], directory: Path) -> bool:
-    """Say whether a process has the log's lock in the database, and none has that in the files."""
-    with suppress(Elsewhere), hold_directory(directories(directory / "log")[-1]):
+    """Return whether the log is running from another directory.
+
+    If so, this directory's file lock is free, yet another session holds the log's database lock.
+    """
+    with suppress(IntegratorBusy), hold_directory(log_directories(directory / "log")[-1]):
         return not lock_log(connection, until_commit=True)
     return False
 
@@ -175,7 +188,9 @@ def _record_home(connection: Connection[Any], directory: Path) -> None:
         file.flush()
         os.fsync(file.fileno())
     durable.sync_directory(directory)
-    connection.execute(_KEEP, (mark, _inode(directory), _machine(), str(directory.resolve())))
+    connection.execute(
+        _UPSERT_HOME, (mark, _inode(directory), _machine(), str(directory.resolve()))
+    )
 
 
 def _marks(directory: Path) -> dict[str, str]:

@@ -13,12 +13,12 @@ from typing import NamedTuple
 from ledger.english.phrases import phrase
 from ledger.kernel import durable
 from ledger.kernel.values import viet_moment
-from ledger.proofs.merkle.reading import HASH_BYTES, base64_of, bytes_of
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, base64_of, parse_base64
 
 _FILE = "restored.json"
 
 
-class Restored(NamedTuple):
+class RestoreMark(NamedTuple):
     """The position and time of the backup from which a ledger was restored."""
 
     origin: str
@@ -47,23 +47,23 @@ class Restored(NamedTuple):
         )
 
 
-def restore_mark(directory: Path) -> Restored | None:
+def restore_mark(directory: Path) -> RestoreMark | None:
     """Return the mark in a log's directory; None if there is none."""
     file = directory / _FILE
     try:
         record = json.loads(file.read_bytes())
     except FileNotFoundError:
         return None
-    root = bytes_of(record["root"], str(file), HASH_BYTES)
-    return Restored(record["origin"], int(record["position"]), root, record["made_at"])
+    root = parse_base64(record["root"], str(file), HASH_BYTES)
+    return RestoreMark(record["origin"], int(record["position"]), root, record["made_at"])
 
 
-def mark(directory: Path, copy: Restored) -> None:
+def write_restore_mark(directory: Path, copy: RestoreMark) -> None:
     """Mark the log in a directory; the mark is on disk when this returns."""
     record = copy._asdict() | {"root": base64_of(copy.root)}
     durable.replace(directory / _FILE, f"{json.dumps(record, ensure_ascii=False)}\n".encode())
 
 
-def forget(directory: Path) -> None:
+def clear_restore_mark(directory: Path) -> None:
     """Delete the mark, because a new log has begun."""
     durable.remove([directory / _FILE])

@@ -1,7 +1,12 @@
-"""The log's loop: integrate new entries, sign a checkpoint, get cosignatures, publish, timestamp.
+"""The loop that keeps the ledger's transparency log, a Merkle tree of its events, up to date.
 
-Each round does as much as possible. Temporary problems are written to `status.json` and retried; an
-alarm stops the log.
+In each round the integrator adds the new events' entries to the tree, which is stored in files
+called tiles. The signer signs a checkpoint (the tree's size and root hash); with its signatures
+that is a note. The feeder sends the note to witnesses, who cosign it. Once the note satisfies the
+policy, a file that says which witnesses must sign, it is published and timestamped.
+
+Each round does as much as possible. Temporary problems (troubles) are written to `status.json` and
+retried; an alarm stops the log. Entering the integrator locks the log against other processes.
 """
 
 import json
@@ -19,29 +24,35 @@ from ledger.aggregates.log import ClockConfirmed
 from ledger.journal.clock import note_witnesses
 from ledger.journal.log_history import log_history
 from ledger.kernel import durable
-from ledger.kernel.system_errors import NO_ROOM, in_words
+from ledger.kernel.system_errors import DISK_FULL_ERRNOS, describe_os_error
 from ledger.log.advice import ALARMS, TROUBLES
-from ledger.log.alarm import Alarm, StampAway, clear_alarm, raise_alarm
+from ledger.log.alarm import Alarm, TimestampUnavailable, clear_alarm, raise_alarm
 from ledger.log.beginning import APP_LINE, PolicyUnusable, policy_file
 from ledger.log.feeder import Feeder, Trouble
-from ledger.log.guard import Keepers, policy_of, refuse_behind
-from ledger.log.integrator import Elsewhere, Integrator
+from ledger.log.guard import CheckpointHolders, policy_of, refuse_behind
+from ledger.log.integrator import Integrator, IntegratorBusy
 from ledger.log.publisher import Publisher
-from ledger.log.signer import SignerAway, SignerRefuses, SignerStateLost, SignRequest, Signs
+from ledger.log.signer import (
+    CheckpointSigner,
+    SignerAway,
+    SignerRefuses,
+    SignerStateLost,
+    SignRequest,
+)
 from ledger.log.view import LogView
 from ledger.log.witness import Witness
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proofs import consistency_proof
-from ledger.proofs.merkle.reading import MerkleError, ProofError
+from ledger.proofs.merkle.strict_parsing import MerkleError, ProofError
 from ledger.proofs.signing.signatures import verify
 
 EVERY_SECONDS = 1.0
 """How often the log looks for new events."""
 
 Stamp = Callable[[bytes], bytes | None]
-"""Returns the RFC 3161 answer for a note; None if none is due. Raises `StampAway`."""
+"""Returns the RFC 3161 answer for a note; None if none is due. Raises `TimestampUnavailable`."""
 
 Say = Callable[[str], None]
 
@@ -54,7 +65,7 @@ class RunningLog:
         directory: Path,
         origin: str,
         integrator: Integrator,
-        signer: Signs,
+        signer: CheckpointSigner,
         *,
         witness: Witness | None,
         clock: Callable[[], int],
@@ -67,11 +78,11 @@ class RunningLog:
         self._publisher = Publisher(directory / "public")
         self._view = LogView(directory, verify)
         self._policy: Policy | None = None
-        self._feeder = Feeder(_NOBODY, None, clock)
+        self._feeder = Feeder(_EMPTY_POLICY, None, clock)
         self._note: Note | None = None
         self._status = b""
-        self._asks_time = False
-        self._other_time: str | None = None
+        self._should_ask_time = False
+        self._clock_mismatch: str | None = None
         self._say: Say = lambda _: None
         self.troubles: tuple[Trouble, ...] = ()
 
@@ -81,9 +92,10 @@ class RunningLog:
         try:
             with _as_troubles(troubles):
                 self._publish_next(self._integrator.catch_up())
+            # "ELSEWHERE" means that another process runs the log.
             if all(trouble.code not in {"DATABASE_AWAY", "ELSEWHERE"} for trouble in troubles):
                 with _as_troubles(troubles):
-                    self._note_time()
+                    self._record_clock_mismatch()
         except Alarm:
             raise
         except BaseException as fault:
@@ -103,8 +115,8 @@ class RunningLog:
         def witnesses(policy: Policy) -> Feeder:
             return Feeder(policy, self._witness, self._clock)
 
-        keepers = Keepers(self._view, self._origin, self._signer.last, witnesses)
-        refuse_behind(conninfo, keepers)
+        holders = CheckpointHolders(self._view, self._origin, self._signer.last, witnesses)
+        refuse_behind(conninfo, holders)
 
     def catch_up(self) -> bool:
         """Run one round and release the log; return whether there were no problems.
@@ -120,9 +132,9 @@ class RunningLog:
                     clear_alarm(self.directory)
         except Alarm as alarm:
             if self._view.alarm() != with_advice(alarm).words:
-                self._raise(alarm)
+                self._record_alarm(alarm)
             return False
-        except Elsewhere:
+        except IntegratorBusy:
             return False
         return not self.troubles
 
@@ -134,7 +146,7 @@ class RunningLog:
         If another process runs this log, this one reports it once and waits to take over.
         """
         self._say = say
-        self._asks_time = True
+        self._should_ask_time = True
         has_reported = False
         while not stop.is_set():
             try:
@@ -145,32 +157,38 @@ class RunningLog:
                         stop.wait(every)
                     return None
             except Alarm as alarm:
-                return self._raise(alarm)
-            except Elsewhere as elsewhere:
+                return self._record_alarm(alarm)
+            except IntegratorBusy as elsewhere:
                 if not has_reported:
                     say(f"{elsewhere}. {TROUBLES['ELSEWHERE']}")
                 has_reported = True
             stop.wait(every)
         return None
 
-    def _raise(self, alarm: Alarm) -> None:
+    def _record_alarm(self, alarm: Alarm) -> None:
         timestamp = f"{datetime.fromtimestamp(self._clock(), UTC):%Y-%m-%dT%H:%M:%SZ}"
         raise_alarm(self.directory, with_advice(alarm), timestamp)
 
     def _publish_next(self, size: int) -> None:
+        """Publish the tree's checkpoint at `size` if it is new and enough witnesses cosign it.
+
+        If it is not new, retry the witnesses that were away, and add a missing timestamp.
+        """
         latest = self._published_checkpoint()
-        for_time, self._asks_time = self._asks_time, False
-        if not size or (latest and latest.size >= size):
-            if (for_time or self._feeder.troubles) and (newest := self._view.published()):
-                self._read_policy()
-                self._feeder.ask_again(newest.note, self._integrator.read, for_time=for_time)
-            return self._stamp_published()
+        published_size = latest.size if latest else 0
+        for_time = self._should_ask_time  # true only in the first round after the start
+        self._should_ask_time = False
+        if size <= published_size:
+            self._ask_witnesses_again(for_time=for_time)
+            self._stamp_published()
+            return
+        # `_note` carries the cosignatures collected so far from one round to the next.
         if self._note is None or Checkpoint.parse(self._note.text).size != size:
             self._note = self._sign_checkpoint(size)
         policy = self._read_policy()
-        if self._witness and self._is_clock_confirmed(latest.size if latest else 0):
+        if self._witness and self._is_clock_confirmed(after=published_size):
             self._witness.trust_clock()
-        lines = self._feeder.collect_cosignatures(self._note, self._integrator.read)
+        lines = self._feeder.collect_cosignatures(self._note, self._integrator.read_tile)
         # Each round's cosignature bears another time, and a note may have one line of each key.
         by_key = {(line.name, line.key_id): line for line in (*self._note.signatures, *lines)}
         self._note = Note(self._note.text, tuple(by_key.values()))
@@ -178,7 +196,12 @@ class RunningLog:
             self._publisher.publish(self._note, lambda note: _accepts(policy, note))
             self._note = None
             self._stamp_published()
-        return None
+
+    def _ask_witnesses_again(self, *, for_time: bool) -> None:
+        """Retry the witnesses that were away; with `for_time`, ask remote ones for their time."""
+        if (for_time or self._feeder.troubles) and (newest := self._view.published()):
+            self._read_policy()
+            self._feeder.ask_again(newest.note, self._integrator.read_tile, for_time=for_time)
 
     def _is_clock_confirmed(self, after: int) -> bool:
         """Return whether the administrator confirmed the clock after a position.
@@ -188,15 +211,15 @@ class RunningLog:
         history = log_history(self._integrator.database())
         return any(r.position > after and isinstance(r.facts, ClockConfirmed) for r in history)
 
-    def _note_time(self) -> None:
+    def _record_clock_mismatch(self) -> None:
         """Note in the database whether the remote witnesses have our time, when that changes."""
-        other = self._feeder.other_time()
-        if other is not None and (
-            self._other_time is None or bool(other) != bool(self._other_time)
-        ):
+        mismatch = self._feeder.clock_mismatch()
+        if mismatch is None:  # no remote witness has told its time; "" means that the clocks agree
+            return
+        if self._clock_mismatch is None or bool(mismatch) != bool(self._clock_mismatch):
             with suppress(psycopg.ProgrammingError):  # the log was upgraded before its ledger
-                note_witnesses(self._integrator.database(), other)
-            self._other_time = other
+                note_witnesses(self._integrator.database(), mismatch)
+            self._clock_mismatch = mismatch
 
     def _sign_checkpoint(self, size: int) -> Note:
         """Return the checkpoint of a size, signed by the log, after publishing its tiles."""
@@ -205,13 +228,13 @@ class RunningLog:
         if last.size > size:
             says = f"người ký đã ký cây {last.size} mục, ở đây chỉ còn {size}: sổ đã bị lùi"
             raise Alarm("SIGNER_REFUSES", says)
-        proof = tuple(consistency_proof(last.size, size, self._integrator.read))
+        proof = tuple(consistency_proof(last.size, size, self._integrator.read_tile))
         checkpoint = Checkpoint(self._origin, size, self._integrator.root())
         line = self._signer.sign(SignRequest(last.size, proof, checkpoint))
         return Note(checkpoint.text(), (line,))
 
     def _published_checkpoint(self) -> Checkpoint | None:
-        """Return the newest checkpoint that the current policy accepts."""
+        """Return the newest published checkpoint; None if there is none or it is not accepted."""
         try:
             latest = self._view.published()
         except MerkleError:
@@ -252,16 +275,15 @@ class RunningLog:
     def _write_status(self, troubles: list[Trouble]) -> None:
         """Write the current problems to the operator's status file, whenever they change."""
         self.troubles = tuple(troubles)
-        words = [f"{t.words}. {TROUBLES[t.code]}" for t in troubles]
-        report = [{"code": t.code, "words": w} for t, w in zip(troubles, words, strict=True)]
+        report = [{"code": code, "words": f"{words}. {TROUBLES[code]}"} for code, words in troubles]
         content = f"{json.dumps(report, ensure_ascii=False)}\n".encode()
         if content != self._status:
-            with _as_troubles([]):
+            with _as_troubles([]):  # a failure is dropped: this file is where it would be reported
                 durable.replace(self.directory / "status.json", content)
                 self._status = content  # if the disk is full, it is written later
 
 
-_NOBODY = Policy((), {}, {}, "none")
+_EMPTY_POLICY = Policy((), {}, {}, "none")
 
 
 def _accepts(policy: Policy, note: Note) -> bool:
@@ -283,9 +305,9 @@ def _as_troubles(troubles: list[Trouble]) -> Iterator[None]:
         troubles.append(Trouble("SIGNER_AWAY", str(away)))
     except SignerStateLost as lost:
         troubles.append(Trouble("SIGNER_STATE_LOST", str(lost)))
-    except Elsewhere as elsewhere:
+    except IntegratorBusy as elsewhere:
         troubles.append(Trouble("ELSEWHERE", str(elsewhere)))
-    except StampAway as away:
+    except TimestampUnavailable as away:
         troubles.append(Trouble("STAMP_AWAY", str(away)))
     except PolicyUnusable as unusable:
         troubles.append(Trouble("POLICY_UNUSABLE", str(unusable)))
@@ -294,24 +316,24 @@ def _as_troubles(troubles: list[Trouble]) -> Iterator[None]:
     except ProofError as gone:
         troubles.append(Trouble("TILES_GONE", str(gone)))
     except (OSError, sqlite3.Error) as error:
-        full = isinstance(error, OSError) and error.errno in NO_ROOM
+        full = isinstance(error, OSError) and error.errno in DISK_FULL_ERRNOS
         full = full or getattr(error, "sqlite_errorname", "") == "SQLITE_FULL"
-        says = in_words(error) if isinstance(error, OSError) else str(error)
+        says = describe_os_error(error) if isinstance(error, OSError) else str(error)
         troubles.append(Trouble("DISK_FULL" if full else "DISK", f"hệ điều hành không cho: {says}"))
 
 
 def with_advice(alarm: Alarm) -> Alarm:
-    """Return an alarm's text with what is safe, what has stopped and what to do."""
+    """Return the alarm with advice added: what is safe, what has stopped and what to do."""
     return Alarm(alarm.code, f"{alarm.words}. {ALARMS[alarm.code]}", alarm.position)
 
 
-class Running:
+class LogThread:
     """Runs a log in a thread of its own, inside this context."""
 
     def __init__(
         self, log: RunningLog, *, every: float = EVERY_SECONDS, say: Say = lambda _: None
     ) -> None:
-        """Take the log, and a function to call if another process runs it."""
+        """Take the log; `say` gets policy warnings, and a notice if another process runs it."""
         self._stop = threading.Event()
         self._thread = threading.Thread(target=log.run, args=(self._stop, every, say), name="log")
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple, Protocol, Self
 
 from ledger.kernel import durable
-from ledger.kernel.system_errors import in_words, is_there
+from ledger.kernel.system_errors import describe_os_error, path_exists
 from ledger.log.web import (
     CONFLICT,
     FORBIDDEN,
@@ -23,23 +23,23 @@ from ledger.log.web import (
     UNPROCESSABLE,
     NoAnswer,
     WebResponse,
-    below,
+    join_url,
     send_request,
 )
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note, SignatureLine, open_note, sign
 from ledger.proofs.merkle.proofs import verify_consistency
-from ledger.proofs.merkle.reading import (
+from ledger.proofs.merkle.strict_parsing import (
     HASH_BYTES,
     MalformedText,
     MerkleError,
     ProofError,
     at_line,
     base64_of,
-    bytes_of,
-    decimal_of,
-    hashes_of,
-    lines_of,
+    parse_base64,
+    parse_decimal,
+    parse_hashes,
+    parse_lines,
 )
 from ledger.proofs.merkle.tree import EMPTY_ROOT
 from ledger.proofs.signing.keys import SigningKey
@@ -62,7 +62,7 @@ class SignerStateLost(Exception):  # noqa: N818 — an answer to the operator
     """The signer's state is missing, so it signs nothing. In Vietnamese."""
 
 
-class Signed(NamedTuple):
+class SignedTree(NamedTuple):
     """The size and the root that were signed last."""
 
     size: int
@@ -76,34 +76,34 @@ class SignRequest:
     It is sent as an add-checkpoint body whose checkpoint has no signature yet.
     """
 
-    old: int
+    old_size: int
     proof: Sequence[bytes]
     checkpoint: Checkpoint
 
     @classmethod
     def parse(cls, data: bytes) -> Self:
         """Return the request in a body. MalformedText names the place of an error."""
-        lines = lines_of(data, "yêu cầu ký")
+        lines = parse_lines(data, "yêu cầu ký")
         if not lines[0].startswith(_OLD) or "" not in lines:
             raise MalformedText(at_line(1), "không phải yêu cầu ký điểm kiểm")
         blank = lines.index("")
         below = "".join(f"{line}\n" for line in lines[blank + 1 :])
         return cls(
-            decimal_of(lines[0].removeprefix(_OLD), at_line(1)),
-            hashes_of(lines[1:blank], 2),
+            parse_decimal(lines[0].removeprefix(_OLD), at_line(1)),
+            parse_hashes(lines[1:blank], 2),
             Checkpoint.parse(below, blank + 2),
         )
 
     def text(self) -> str:
         """Return the request as a body."""
-        lines = [f"{_OLD}{self.old}", *map(base64_of, self.proof), ""]
+        lines = [f"{_OLD}{self.old_size}", *map(base64_of, self.proof), ""]
         return "".join(f"{line}\n" for line in lines) + self.checkpoint.text()
 
 
-class Signs(Protocol):
+class CheckpointSigner(Protocol):
     """A signer of checkpoints, local or remote."""
 
-    def last(self) -> Signed:
+    def last(self) -> SignedTree:
         """Return the tree that was signed last. Raises SignerAway or SignerStateLost."""
         ...
 
@@ -112,7 +112,7 @@ class Signs(Protocol):
         ...
 
 
-def last_signed(directory: Path, origin: str) -> Signed:
+def last_signed(directory: Path, origin: str) -> SignedTree:
     """Return the tree last signed by the signer whose state is in `directory`.
 
     Raises SignerStateLost if the state is missing or unreadable, and SignerRefuses if it
@@ -126,7 +126,7 @@ def last_signed(directory: Path, origin: str) -> Signed:
                 f"trạng thái trong {file} là của nhật ký {state['origin']}, "
                 f"còn khóa là của {origin}"
             )
-        return Signed(int(state["size"]), bytes_of(state["root"], str(file), HASH_BYTES))
+        return SignedTree(int(state["size"]), parse_base64(state["root"], str(file), HASH_BYTES))
     except FileNotFoundError:
         raise SignerStateLost(
             f"không có {file}: người ký không biết đã ký đến đâu nên không ký gì. "
@@ -144,45 +144,45 @@ class Signer:
         """Take the directory of the state and the log's key, whose name is the log's origin."""
         self._file = directory / _STATE
         self._key = key
-        self._one = threading.Lock()
+        self._lock = threading.Lock()
 
     def begin(self, last: Note | None = None) -> None:
         """Create the state: for a new log, or from a checkpoint that the log has signed.
 
         Raises SignerRefuses if a state exists already, or the checkpoint is not from this log.
         """
-        if is_there(self._file):
+        if path_exists(self._file):
             raise SignerRefuses(f"người ký đã có trạng thái: {self._file}")
-        state = Signed(0, EMPTY_ROOT)
+        state = SignedTree(0, EMPTY_ROOT)
         if last is not None:
             try:
                 open_note(last, [self._key.verifier], verify)
                 checkpoint = Checkpoint.parse(last.text)
             except MerkleError as error:
                 raise SignerRefuses(f"điểm kiểm không phải của nhật ký này: {error}") from None
-            state = Signed(checkpoint.size, checkpoint.root)
-        self._keep(state)
+            state = SignedTree(checkpoint.size, checkpoint.root)
+        self._store(state)
 
-    def begun(self) -> bool:
+    def has_state(self) -> bool:
         """Say whether there is a state."""
-        return is_there(self._file)
+        return path_exists(self._file)
 
-    def last(self) -> Signed:
+    def last(self) -> SignedTree:
         """Return what was signed last, from disk."""
         return last_signed(self._file.parent, self._key.name)
 
     def sign(self, request: SignRequest) -> SignatureLine:
         """Return the log's signature of a checkpoint that extends the last signed one."""
-        with self._one:
+        with self._lock:
             new_state = self._check_request(request, self.last())
             try:
-                self._keep(new_state)
+                self._store(new_state)
             except OSError as error:
-                says = f"người ký không lưu được trạng thái: {in_words(error)}"
+                says = f"người ký không lưu được trạng thái: {describe_os_error(error)}"
                 raise SignerAway(says) from error
             return sign(request.checkpoint.text(), self._key.signer, self._key.sign)
 
-    def _check_request(self, request: SignRequest, last: Signed) -> Signed:
+    def _check_request(self, request: SignRequest, last: SignedTree) -> SignedTree:
         """Return the new state, or raise SignerRefuses unless the request extends `last`."""
         new = request.checkpoint
         if new.origin != self._key.name or new.extensions:
@@ -192,7 +192,7 @@ class Signer:
                 f"nhật ký đã ký cây {last.size} mục, không ký lại cây {new.size} mục: "
                 "dữ liệu đã bị đưa lùi về trước"
             )
-        if request.old != last.size:
+        if request.old_size != last.size:
             raise SignerRefuses(f"bằng chứng phải đi từ cây {last.size} mục đã ký")
         try:
             verify_consistency(last.size, new.size, request.proof, last.root, new.root)
@@ -200,25 +200,25 @@ class Signer:
             raise SignerRefuses(
                 f"cây {new.size} mục không nối tiếp cây {last.size} mục đã ký: {error}"
             ) from None
-        return Signed(new.size, new.root)
+        return SignedTree(new.size, new.root)
 
-    def _keep(self, state: Signed) -> None:
+    def _store(self, state: SignedTree) -> None:
         record = {"origin": self._key.name, "root": base64_of(state.root), "size": state.size}
         durable.replace(self._file, f"{json.dumps(record, ensure_ascii=False)}\n".encode())
 
 
-def signature_response(signer: Signs, body: bytes) -> WebResponse:
+def signature_response(signer: CheckpointSigner, body: bytes) -> WebResponse:
     """Return a signer's answer to an HTTP request."""
     try:
         line = signer.sign(SignRequest.parse(body))
     except MalformedText as error:
-        return WebResponse.saying(UNPROCESSABLE, str(error))
+        return WebResponse.with_text(UNPROCESSABLE, str(error))
     except SignerRefuses as refused:
-        return WebResponse.saying(CONFLICT, str(refused))
+        return WebResponse.with_text(CONFLICT, str(refused))
     return WebResponse(OK, line.text().encode())
 
 
-def last_signed_response(signer: Signs) -> WebResponse:
+def last_signed_response(signer: CheckpointSigner) -> WebResponse:
     """Return a signer's answer to the question what was signed last."""
     last = signer.last()
     return WebResponse(OK, f"{last.size}\n{base64_of(last.root)}\n".encode())
@@ -235,21 +235,23 @@ class RemoteSigner:
         self._url, self._patience = url, patience
         self._headers = {"Authorization": f"Bearer {secret}".rstrip()}
 
-    def last(self) -> Signed:
+    def last(self) -> SignedTree:
         """Return what was signed last."""
-        with self._understood():
-            size, root = lines_of(self._send_request("signed"), "trả lời của người ký")
-            return Signed(decimal_of(size, at_line(1)), bytes_of(root, at_line(2), HASH_BYTES))
+        with self._parsing_response():
+            size, root = parse_lines(self._send_request("signed"), "trả lời của người ký")
+            return SignedTree(
+                parse_decimal(size, at_line(1)), parse_base64(root, at_line(2), HASH_BYTES)
+            )
 
     def sign(self, request: SignRequest) -> SignatureLine:
         """Return the log's signature."""
         answer = self._send_request("sign", request.text().encode())
-        with self._understood():
-            (line,) = lines_of(answer, "trả lời của người ký")
+        with self._parsing_response():
+            (line,) = parse_lines(answer, "trả lời của người ký")
             return SignatureLine.parse(line)
 
     @contextmanager
-    def _understood(self) -> Iterator[None]:
+    def _parsing_response(self) -> Iterator[None]:
         """Treat a malformed response as an unreachable signer."""
         try:
             yield
@@ -259,7 +261,7 @@ class RemoteSigner:
     def _send_request(self, path: str, body: bytes | None = None) -> bytes:
         try:
             answer = send_request(
-                below(self._url, path), body, self._headers, seconds=self._patience
+                join_url(self._url, path), body, self._headers, seconds=self._patience
             )
         except NoAnswer as away:
             raise SignerAway(f"không gặp được người ký: {away}") from None

@@ -1,7 +1,7 @@
 """RFC 3161 timestamps of published checkpoints: proof that a note existed at a certain time.
 
-The whole note is timestamped, with its cosignatures. The answer is stored unchanged, for `openssl
-ts`.
+A note is the signed text of a checkpoint of the transparency log. All of it is timestamped, with
+the witnesses' cosignatures. The authority's answer is stored unchanged, for `openssl ts`.
 """
 
 from collections.abc import Callable
@@ -18,7 +18,7 @@ from rfc3161_client import (
     decode_timestamp_response,
 )
 
-from ledger.log.alarm import StampAway
+from ledger.log.alarm import TimestampUnavailable
 from ledger.log.web import OK, NoAnswer, send_request
 
 EVERY_SECONDS = 3600
@@ -28,10 +28,10 @@ _PAUSE_SECONDS = 60  # pause after a failure, so that publishing is not delayed
 _QUERY = "application/timestamp-query"
 _GRANTED, _GRANTED_WITH_MODS = 0, 1
 """The two statuses with which an answer contains a token (RFC 3161, 2.4.2)."""
-_GRANTED_DER = bytes.fromhex("3003020100")
+_GRANTED_DER = bytes.fromhex("3003020100")  # SEQUENCE { INTEGER 0 }: the status "granted"
 
 
-class Authority:
+class TimestampAuthority:
     """A time-stamping authority at an address."""
 
     def __init__(self, url: str, clock: Callable[[], float], roots: Path | None = None) -> None:
@@ -42,21 +42,22 @@ class Authority:
         self._url, self._clock = url, clock
         self._roots = [] if roots is None else x509.load_pem_x509_certificates(roots.read_bytes())
         self._not_before = 0.0
-        self._away: StampAway | None = None
+        self._last_failure: TimestampUnavailable | None = None
 
     def stamp(self, note: bytes) -> bytes | None:
         """Return the timestamp response for a note, in DER; None if none is due yet.
 
-        Raises StampAway if the authority gives none, or failed a short while ago.
+        Raises TimestampUnavailable if the authority gives none, or failed a short while ago.
         """
         if self._clock() < self._not_before:
-            if self._away:
-                raise self._away
+            if self._last_failure:
+                raise self._last_failure
             return None
         try:
-            answer, self._away = self._request_stamp(note), None
-        except StampAway as away:
-            self._away = away
+            answer = self._request_stamp(note)
+            self._last_failure = None
+        except TimestampUnavailable as away:
+            self._last_failure = away
             self._not_before = self._clock() + _PAUSE_SECONDS
             raise
         self._not_before = self._clock() + EVERY_SECONDS
@@ -67,14 +68,14 @@ class Authority:
         try:
             answer = send_request(self._url, request.as_bytes(), {"Content-Type": _QUERY})
         except NoAnswer as away:
-            raise StampAway(f"không gặp được nơi cấp dấu thời gian: {away}") from None
+            raise TimestampUnavailable(f"không gặp được nơi cấp dấu thời gian: {away}") from None
         if answer.status != OK:
-            raise StampAway(f"nơi cấp dấu thời gian trả lời {answer.status}")
+            raise TimestampUnavailable(f"nơi cấp dấu thời gian trả lời {answer.status}")
         try:
-            response = decode_timestamp_response(_in_order(answer.body))
+            response = decode_timestamp_response(_with_sorted_certificates(answer.body))
             self._check(response, note, request.nonce)
         except (ValueError, VerificationError) as error:
-            raise StampAway(f"dấu thời gian không dùng được: {error}") from None
+            raise TimestampUnavailable(f"dấu thời gian không dùng được: {error}") from None
         return answer.body
 
     def _check(self, response: TimeStampResponse, note: bytes, nonce: int | None) -> None:
@@ -88,7 +89,7 @@ class Authority:
             verifier.verify_message(_plainly_granted(response), note)
 
 
-def _in_order(answer: bytes) -> bytes:
+def _with_sorted_certificates(answer: bytes) -> bytes:
     """Return an answer with its certificates in DER order, which the library requires.
 
     OpenSSL writes them in the order of its chain (openssl#13142). No signature covers that set (RFC

@@ -1,11 +1,12 @@
-"""The integrator's own state: the tree's size, its incomplete tiles, and the end of each stream.
+"""The state of the integrator, which appends the ledger's entries to the log's Merkle tree.
 
-It is a SQLite file next to the log and not part of the ledger's database, because the database is
-compared with it. One transaction adds a batch of leaves. Only the incomplete tile of each level and
-the incomplete bundle of entries are stored here.
+It holds the tree's size, its incomplete tiles, and each stream's last version and leaf hash. It is
+a SQLite file next to the log and not part of the ledger's database, because the database is
+compared with it. One transaction adds a batch of leaves.
 
-A tile is a file of Merkle tree hashes, and a bundle a file of entries. In the code, `edge`
-is the incomplete tiles by level, and `tail` the incomplete bundle.
+A tile is a file of `WIDTH` Merkle tree hashes, and a bundle a file of `WIDTH` entries. Complete
+ones are published, so only the incomplete tile of each level (`edge`) and the incomplete bundle
+(`tail`) are stored here. An `oid` identifies a stream.
 """
 
 import sqlite3
@@ -19,7 +20,7 @@ from typing import NamedTuple
 from ledger.kernel.durable import make_directory
 from ledger.log.alarm import Alarm
 from ledger.log.entry_checks import CheckedEntry
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tiles import (
     HEIGHT,
     WIDTH,
@@ -45,11 +46,11 @@ commit;
 """
 
 
-class Grown(NamedTuple):
+class TreeUpdate(NamedTuple):
     """The tree after a batch of leaves: complete tiles to publish, and the state to store."""
 
     size: int
-    at: datetime
+    last_recorded_at: datetime
     tiles: dict[Tile, bytes]
     bundles: dict[Bundle, list[bytes]]
     edge: dict[int, bytes]
@@ -57,12 +58,12 @@ class Grown(NamedTuple):
     streams: dict[bytes, tuple[int, bytes]]
 
 
-def growing_file(directory: Path) -> Path:
+def tree_state_file(directory: Path) -> Path:
     """Return the path of this file for the log in a directory."""
     return directory / "integrator" / "state.sqlite"
 
 
-class Growing:
+class IntegratedTree:
     """The tree as far as it is integrated."""
 
     def __init__(self, file: Path) -> None:
@@ -73,7 +74,7 @@ class Growing:
         # Nobody calls `close` if this raises. Do not close at exit, when a thread may be using it.
         weakref.finalize(self, self._connection.close).atexit = False
         self.size = 0
-        self._at = datetime.min.replace(tzinfo=UTC)
+        self._last_recorded_at = datetime.min.replace(tzinfo=UTC)
         self._tail: list[bytes] = []
         self._edge: dict[int, bytes] = {}
         with self._alarm_if_corrupt():
@@ -93,7 +94,7 @@ class Growing:
             size, last_time, tail = self._connection.execute(
                 "select size, at, tail from tree"
             ).fetchone()
-            self.size, self._at = size, datetime.fromisoformat(last_time)
+            self.size, self._last_recorded_at = size, datetime.fromisoformat(last_time)
             self._tail = unpack_entries(tail) if tail else []
             self._edge = dict(self._connection.execute("select * from edge"))
 
@@ -101,7 +102,7 @@ class Growing:
         """Close the file."""
         self._connection.close()
 
-    def partial(self) -> tuple[dict[Tile, bytes], dict[Bundle, list[bytes]]]:
+    def partial_tiles(self) -> tuple[dict[Tile, bytes], dict[Bundle, list[bytes]]]:
         """Return the incomplete tiles and the incomplete bundle."""
         tiles = {
             Tile(level, self._index(level), len(hashes) // HASH_BYTES): hashes
@@ -110,7 +111,7 @@ class Growing:
         bundle = Bundle(self.size // WIDTH, len(self._tail))
         return tiles, {bundle: self._tail} if self._tail else {}
 
-    def over(self, read_tile: TileReader) -> TileReader:
+    def tile_reader(self, read_tile: TileReader) -> TileReader:
         """Return a reader of all tiles: incomplete ones from here, the others from `read_tile`."""
 
         def read(level: int, index: int, width: int) -> bytes:
@@ -125,44 +126,47 @@ class Growing:
 
         return read
 
-    def grown(self, leaves: Sequence[CheckedEntry]) -> tuple[Grown, Alarm | None]:
+    def with_leaves(self, leaves: Sequence[CheckedEntry]) -> tuple[TreeUpdate, Alarm | None]:
         """Return the tree with these leaves, up to the first invalid one, and why it is invalid.
 
         Each leaf must follow its stream's last entry, and must not be recorded before the last
         leaf, unless it sets the clock.
         """
         streams: dict[bytes, tuple[int, bytes]] = {}
-        alarm, last_time, count = None, self._at, 0
+        alarm, last_time, count = None, self._last_recorded_at, 0
         for position, leaf in enumerate(leaves, self.size + 1):
             last = streams.get(leaf.oid) or self._stream(leaf.oid)
             if alarm := _chain_alarm(leaf, last, last_time, position):
                 break
             streams[leaf.oid] = leaf.version, leaf.leaf
-            last_time, count = leaf.at, count + 1
+            last_time, count = leaf.recorded_at, count + 1
         leaves = leaves[:count]
         grown = self.with_entries([e.entry for e in leaves], b"".join([e.leaf for e in leaves]))
-        return grown._replace(at=last_time, streams=streams), alarm
+        return grown._replace(last_recorded_at=last_time, streams=streams), alarm
 
-    def with_entries(self, entries: Sequence[bytes], leaves: bytes) -> Grown:
+    def with_entries(self, entries: Sequence[bytes], leaves: bytes) -> TreeUpdate:
         """Return the tree with more entries and their joined leaf hashes, without their streams."""
         tiles: dict[Tile, bytes] = {}
         edge = dict(self._edge)
-        for tile, hashes in new_tiles(self.size, leaves, self.over(lambda *_: b"")):
+        for tile, hashes in new_tiles(self.size, leaves, self.tile_reader(lambda *_: b"")):
             if tile.width == WIDTH:
                 tiles[tile] = hashes
                 edge.pop(tile.level, None)
             else:
                 edge[tile.level] = hashes
-        waiting = [*self._tail, *entries]
-        first, full = self.size // WIDTH, len(waiting) - len(waiting) % WIDTH
+        new_entries = [*self._tail, *entries]
+        first_bundle = self.size // WIDTH
+        bundled_count = len(new_entries) - len(new_entries) % WIDTH
         bundles = {
-            Bundle(first + start // WIDTH): waiting[start : start + WIDTH]
-            for start in range(0, full, WIDTH)
+            Bundle(first_bundle + start // WIDTH): new_entries[start : start + WIDTH]
+            for start in range(0, bundled_count, WIDTH)
         }
         size = self.size + len(entries)
-        return Grown(size, self._at, tiles, bundles, edge, waiting[full:], {})
+        return TreeUpdate(
+            size, self._last_recorded_at, tiles, bundles, edge, new_entries[bundled_count:], {}
+        )
 
-    def keep(self, grown: Grown) -> None:
+    def store(self, grown: TreeUpdate) -> None:
         """Store a grown tree as the current one; it is on disk when this returns."""
         with self._connection as connection:
             connection.execute("begin immediate")
@@ -175,9 +179,13 @@ class Growing:
             connection.executemany("insert into edge values (?, ?)", grown.edge.items())
             connection.execute(
                 "update tree set size = ?, at = ?, tail = ?",
-                (grown.size, grown.at.isoformat(), packed(grown.tail) if grown.tail else b""),
+                (
+                    grown.size,
+                    grown.last_recorded_at.isoformat(),
+                    packed(grown.tail) if grown.tail else b"",
+                ),
             )
-        self.size, self._at = grown.size, grown.at
+        self.size, self._last_recorded_at = grown.size, grown.last_recorded_at
         self._tail, self._edge = grown.tail, grown.edge
 
     @contextmanager
@@ -211,8 +219,14 @@ def _chain_alarm(
         return Alarm("CHAIN", f"sự kiện số {position}: {says}", position)
     if leaf.previous != previous:
         return Alarm("CHAIN", f"sự kiện số {position}: không nối vào mục trước", position)
-    if leaf.at < last_time and not leaf.sets_clock:
-        seconds = (last_time - leaf.at).total_seconds()
+    if leaf.recorded_at < last_time and not leaf.sets_clock:
+        seconds = (last_time - leaf.recorded_at).total_seconds()
         says = f"ghi sớm hơn sự kiện trước {seconds:.6f} giây"
         return Alarm("TIME", f"sự kiện số {position}: {says}", position)
     return None
+
+
+def last_leaf(size: int, read_tile: TileReader) -> bytes:
+    """Return the hash of the last leaf of a tree of this size."""
+    tile, offset = divmod(size - 1, WIDTH)
+    return read_tile(0, tile, offset + 1)[-HASH_BYTES:]

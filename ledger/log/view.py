@@ -25,17 +25,17 @@ from typing import NamedTuple
 
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note, Verify
-from ledger.proofs.merkle.policy import Opened, Policy, printable
+from ledger.proofs.merkle.policy import AcceptedCheckpoint, Policy, printable
 from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.proofs import consistency_proof, inclusion_proof
-from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError, NoteError, ProofError
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MerkleError, NoteError, ProofError
 from ledger.proofs.merkle.tiles import WIDTH, Bundle, Tile, entries_path, tile_path
 
 _READ_BYTES = 65_536
-_PROOFS_KEPT = 64
+_CACHED_CHECKPOINTS = 64
 """How many verified checkpoints are cached."""
 
-ABOUT_LINE = "# thidua-witness "
+WITNESS_COMMENT = "# thidua-witness "
 """Starts a policy comment: a witness's name, INDEPENDENT or SAME_OPERATOR, and its office."""
 INDEPENDENT, SAME_OPERATOR = "doc-lap", "cung-noi-van-hanh"
 
@@ -71,13 +71,16 @@ class ProofState:
     position: int
     state: Proven
     size: int = 0
-    """The size of the first published checkpoint that includes them; 0 if there is none."""
+    """The size of the first published checkpoint that includes them; 0 if there is none.
+
+    If the policy no longer accepts that checkpoint, it is the size of the newest.
+    """
     witnesses: tuple[Cosigner, ...] = ()
     alarm: str | None = None
     """Why the log has stopped; None while it runs."""
 
     @property
-    def alone(self) -> bool:
+    def has_only_local_witnesses(self) -> bool:
         """Say whether all witnesses run on the ledger's machine; its owner could forge proofs."""
         return all(witness.here for witness in self.witnesses)
 
@@ -86,7 +89,7 @@ class TrustedCheckpoint(NamedTuple):
     """A checkpoint that the policy accepts, its note, and its cosigners."""
 
     note: Note
-    opened: Opened
+    opened: AcceptedCheckpoint
 
     @property
     def checkpoint(self) -> Checkpoint:
@@ -240,7 +243,7 @@ class LogView:
                 name not in urls,
                 *offices.get(name, ()),
             )
-            for name, seconds in checkpoint.opened.witnessed.items()
+            for name, seconds in checkpoint.opened.cosigning_times.items()
         )
 
     def _still_accepted(self, size: int) -> TrustedCheckpoint:
@@ -268,7 +271,7 @@ class LogView:
             checkpoint = TrustedCheckpoint(
                 parsed_note, _policy(policy).open(parsed_note, self._verify)
             )
-            if len(self._opened) >= _PROOFS_KEPT:
+            if len(self._opened) >= _CACHED_CHECKPOINTS:
                 self._opened.clear()
             self._opened[note, policy] = checkpoint
         return self._opened[note, policy]
@@ -281,8 +284,8 @@ def _witness_offices(policy: Policy) -> dict[str, tuple[str, bool]]:
     """Return the office of each witness that has a comment, and whether it runs the ledger too."""
     offices = {}
     for _, line in policy.comments:
-        match line.removeprefix(ABOUT_LINE).split(" ", 2):
-            case [name, kind, called] if line.startswith(ABOUT_LINE):
+        match line.removeprefix(WITNESS_COMMENT).split(" ", 2):
+            case [name, kind, called] if line.startswith(WITNESS_COMMENT):
                 offices[name] = printable(called), kind != INDEPENDENT
     return offices
 

@@ -4,6 +4,12 @@ An entry, the signed record of an event, is vouched for by its leaf hash in the 
 log, or by a signature under one of the application's public keys. A host may lack either.
 An entry that neither confirms is refused, but not taken for a forgery. The health report
 says which checks are impossible (ADR 21).
+
+The log is a Merkle tree on disk: "tiles" are files of its hashes, "bundles" files of its entries.
+The "integrator" adds the leaves, and keeps each stream's last version in a SQLite file. An event
+that is confirmed to a user but not logged yet has a "promise" in a file beside the log. A
+"successor" is a log that replaced an earlier one, and an "origin" is a log's name. `Entry.k` is
+the id of the signing key, and a key's "reign" is the run of positions that it signs.
 """
 
 import os
@@ -20,13 +26,13 @@ from psycopg.rows import tuple_row
 
 from ledger.journal.checking.checked_reads import OutsideEvidence
 from ledger.journal.log_history import successors
-from ledger.log.announced import with_announced
 from ledger.log.entry_checks import Trust
-from ledger.log.succession import directories, first_of, name_of, promise_file_of
-from ledger.log.tree_state import growing_file
+from ledger.log.key_rotation import with_announced_keys
+from ledger.log.succession import first_log_directory, log_directories, log_name_of, promise_file_of
+from ledger.log.tree_state import tree_state_file
 from ledger.log.view import LogView
 from ledger.proofs.merkle.keys import VerifierKey
-from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MerkleError
 from ledger.proofs.merkle.tiles import WIDTH, unpack_entries
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import Entry
@@ -46,17 +52,17 @@ _SAMPLES = (
 )
 
 
-class Vouching(OutsideEvidence):
+class LogEvidence(OutsideEvidence):
     """An entry is genuine if the log has its leaf at that position, or a trusted key signed it."""
 
     def __init__(self, log: LogView | None, apps: Callable[[], Sequence[VerifierKey]]) -> None:
-        """Take the log, if this host has it, and what reads the application's public keys."""
+        """Take the log, if this host has it, and a loader of the application's public keys."""
         self._log, self._apps = log, apps
         self._trust = Trust("", {})
         self._origins: dict[str, str] = {}
         self._tiles: dict[int, bytes] = {}
         self._ends: tuple[object, dict[bytes, tuple[int, int]]] = None, {}
-        """The state of the integrator's file, and what was looked up in that state."""
+        """The (inode, mtime) of the integrator's file, and the stream ends read from it then."""
         self._connections: dict[tuple[int, int], tuple[sqlite3.Connection, Lock]] = {}
         self._unchecked_position = 0
         self._is_log_outdated = False
@@ -71,12 +77,14 @@ class Vouching(OutsideEvidence):
         # A signed entry may differ from the log's: the ledger was restored, and has gone on.
         if (is_signed := self._is_signed(connection, position, entry)) is not None:
             return is_signed
+        # This host lacks the signing key, so only the log and the promises can tell.
         if self.is_current(connection):
-            if log_leaf := self.logged_leaf(position):
+            if log_leaf := self.logged_leaf(position):  # `is_current` may have switched logs
                 return log_leaf == leaf
-            if 0 < self._size() < position:
+            awaits_logging = 0 < self._size() < position
+            if awaits_logging:
                 is_promised = self._is_promised(position, leaf)
-                # The database alone must not make a stranger's key pass for a missing one.
+                # If this host has the log's latest signing key, take the unknown key as forged.
                 if is_promised or self._knows_last_signer():
                     return is_promised
         self._unchecked_position = position
@@ -115,23 +123,25 @@ class Vouching(OutsideEvidence):
     def is_current(self, connection: Connection[Any]) -> bool:
         """Return whether this host's log is the ledger's current one, or has the same history.
 
-        Only then is it evidence against the database. A successor on this host is read from now.
+        Only then is it evidence against the database. Switches to this host's newest log first.
         """
         if self._log is None:
             return False
-        if (newest := directories(first_of(self._log.directory))[-1]) != self._log.directory:
-            self._log, self._tiles = LogView(newest, verify), {}
-        origin = None
+        newest = log_directories(first_log_directory(self._log.directory))[-1]
+        if newest != self._log.directory:
+            self._log = LogView(newest, verify)
+            self._tiles = {}
+        recorded_origin = None  # stays None if the ledger has begun no successor
         with suppress(ValueError, LookupError):  # a damaged event begins no log
-            origin = next(
-                (successor.origin for successor in reversed(successors(connection))), None
-            )
-        is_newest = origin in {None, name_of(newest)}
+            if new_logs := successors(connection):
+                recorded_origin = new_logs[-1].origin
+        is_newest = recorded_origin in {None, log_name_of(newest)}
         self._is_log_outdated = not (is_newest or self._has_history_of_log(connection))
         return not self._is_log_outdated
 
     def impossible_checks(self, connection: Connection[Any]) -> dict[str, str]:
         """Return the checks that are impossible on this host, by code, with the reason."""
+        # Sample the first entry beyond the log, the last that could not be checked, and the newest.
         positions = [self._size() + 1, self._unchecked_position]
         cursor = connection.cursor(row_factory=tuple_row, binary=True)
         samples = cursor.execute(_SAMPLES, (positions,)).fetchall()
@@ -183,11 +193,13 @@ class Vouching(OutsideEvidence):
         """Look streams up in the integrator's file; a result is reused until the file changes."""
         if self._log is None:
             return {}
-        file = growing_file(self._log.directory)
+        file = tree_state_file(self._log.directory)
         status = file.stat()
-        stamp, (cached_stamp, ends) = (status.st_ino, status.st_mtime_ns), self._ends
+        stamp = status.st_ino, status.st_mtime_ns
+        cached_stamp, ends = self._ends
         if stamp != cached_stamp:
-            self._ends = stamp, (ends := {})
+            ends = {}
+            self._ends = stamp, ends
         if unread := [oid for oid in oids if oid not in ends]:
             state, lock = self._connection(file, status.st_ino)
             with lock, state:
@@ -215,13 +227,18 @@ class Vouching(OutsideEvidence):
         except MerkleError:
             return False
         trust = self._trust
-        if entry.k not in trust.apps or not trust.may(entry.k, position):
+        if entry.k not in trust.apps or not trust.may_sign(entry.k, position):
             self._trust = trust = self._read_trust(connection)  # a key may have been replaced
-        key_due = next((r.k for r in reversed(trust.reigns) if r.first <= position), None)
+        reigning_key = next(
+            (reign.key_id for reign in reversed(trust.reigns) if reign.first <= position), None
+        )
         if entry.k not in trust.apps:
-            return False if key_due in trust.apps else None
-        # A host with only the newest key cannot follow the announcements, which then lack that key.
-        if not trust.may(entry.k, position) and any(r.k == entry.k for r in trust.reigns):
+            # An unknown signer is a forger only if this host has the key that had to sign.
+            return False if reigning_key in trust.apps else None
+        # A key may sign only during its reign. But a host with only the newest key cannot follow
+        # the announcements and knows no reign of that key; then the signature alone decides.
+        is_out_of_turn = not trust.may_sign(entry.k, position)
+        if is_out_of_turn and any(reign.key_id == entry.k for reign in trust.reigns):
             return False
         message = Entry.message_of(self._origins.get(entry.k, trust.origin), data)
         return verify(trust.apps[entry.k], message, entry.sig)
@@ -237,7 +254,7 @@ class Vouching(OutsideEvidence):
         trust = Trust(origin_of(apps[0]), {key.key_id.hex(): key.public for key in apps})
         usual, connection.row_factory = connection.row_factory, tuple_row
         try:
-            return with_announced(connection, trust)
+            return with_announced_keys(connection, trust)
         finally:
             connection.row_factory = usual
 

@@ -9,9 +9,13 @@ from typing import NamedTuple
 from urllib.parse import urlsplit
 
 PLAIN = "text/plain; charset=utf-8"
-OK, BAD_REQUEST, FORBIDDEN, NOT_FOUND, CONFLICT, UNPROCESSABLE, AWAY = (
-    200, 400, 403, 404, 409, 422, 503,
-)  # fmt: skip
+OK = 200
+BAD_REQUEST = 400
+FORBIDDEN = 403
+NOT_FOUND = 404
+CONFLICT = 409
+UNPROCESSABLE = 422
+UNAVAILABLE = 503
 ANSWER_BYTES = 1_000_000
 """The longest answer that is read; a longer one is truncated and thus invalid."""
 
@@ -26,7 +30,7 @@ class WebResponse(NamedTuple):
     media_type: str = PLAIN
 
     @classmethod
-    def saying(cls, status: int, words: str, media_type: str = PLAIN) -> WebResponse:
+    def with_text(cls, status: int, words: str, media_type: str = PLAIN) -> WebResponse:
         """Return an answer of one line."""
         return cls(status, f"{words}\n".encode(), media_type)
 
@@ -112,6 +116,6 @@ _REASONS: Mapping[type[Exception], str] = {
 }
 
 
-def below(prefix: str, path: str) -> str:
+def join_url(prefix: str, path: str) -> str:
     """Return the address of a path under a prefix."""
     return f"{prefix.rstrip('/')}/{path}"

@@ -22,12 +22,12 @@ from urllib.parse import quote, urlsplit
 from ledger.accounts import local_accounts
 from ledger.accounts.mail_addresses import is_mail_address
 from ledger.kernel import durable
-from ledger.kernel.system_errors import in_words, why
+from ledger.kernel.system_errors import describe_os_error, os_error_reason
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.mail import letters
 from ledger.mail.letters import QueuedLetter
-from ledger.mail.mail_replies import Refusing, quote_reply, refusing
+from ledger.mail.mail_replies import RefusalKind, classify_refusal, quote_reply
 from ledger.mail.reminders import queue_due
 from ledger.questions.organising.directory import people
 from ledger.settings import Settings
@@ -50,7 +50,7 @@ _ON_THE_WIRE = SMTP.clone(refold_source="none")
 _IN_A_FILE = SMTPUTF8.clone(refold_source="none", linesep="\n")
 """Folding would turn a long `List-Unsubscribe` into encoded words, which no mail program reads."""
 _PORTS = {"smtp": 587, "smtps": 465, "plain": 25}
-_BY_DEFAULT = "Sổ cái thi đua <thidua@thidua.invalid>"
+_DEFAULT_SENDER = "Sổ cái thi đua <thidua@thidua.invalid>"
 
 
 class MailUnusable(ValueError):  # noqa: N818 — an answer to the operator, not a fault
@@ -78,7 +78,7 @@ class MailServer(NamedTuple):
     sender: str
 
     @contextmanager
-    def opened(self) -> Iterator[MailConnection]:
+    def connect(self) -> Iterator[MailConnection]:
         """Connect and sign in. Raises `OSError`, which includes smtplib's errors."""
         local_hostname = self.sender.rpartition("@")[2]
         context = None if self.scheme == "plain" else ssl.create_default_context()
@@ -94,14 +94,14 @@ class MailServer(NamedTuple):
             smtp.ehlo_or_helo_if_needed()  # Now, so that no letter is blamed for a refusal.
             if self.user:
                 smtp.login(self.user, self.password or "")
-            yield _SmtpLine(smtp, self.sender)
+            yield _SmtpConnection(smtp, self.sender)
             with suppress(OSError):
                 smtp.quit()
         finally:
             smtp.close()
 
 
-class _SmtpLine:
+class _SmtpConnection:
     def __init__(self, smtp: smtplib.SMTP, sender: str) -> None:
         self._smtp, self._sender = smtp, sender
 
@@ -137,7 +137,7 @@ class MailFile(NamedTuple):
     path: Path
 
     @contextmanager
-    def opened(self) -> Iterator[MailConnection]:
+    def connect(self) -> Iterator[MailConnection]:
         """Return what writes to the file."""
         yield self
 
@@ -153,15 +153,15 @@ class MailFile(NamedTuple):
 class Mail(NamedTuple):
     """The mail configuration: destination, sender's name and email, and base URL for links."""
 
-    way: MailServer | MailFile
+    transport: MailServer | MailFile
     sender: str
     email: str
-    address: str
+    base_url: str
 
     @classmethod
-    def by(cls, settings: Settings) -> Self | None:
+    def from_settings(cls, settings: Settings) -> Self | None:
         """Read the settings; None if mail is off. Raises `MailUnusable` if they are invalid."""
-        sender, email = parseaddr(settings.mail_from or _BY_DEFAULT)
+        sender, email = parseaddr(settings.mail_from or _DEFAULT_SENDER)
         if not is_mail_address(email) or len(sender.splitlines()) > 1:
             raise MailUnusable(
                 "THIDUA_MAIL_FROM cần đúng một địa chỉ thư, như «Văn phòng <thidua@don-vi.vn>»"
@@ -176,9 +176,9 @@ class Mail(NamedTuple):
         return cls(_server(settings, email), *identity)
 
     def addresses(self, ledger: Ledger) -> dict[str, str]:
-        """Map each recipient to their email address. With a file, everybody gets a dummy one."""
+        """Map each person to their email; when writing to a file, those without get a dummy."""
         emails = local_accounts.emails(ledger)
-        if isinstance(self.way, MailFile):
+        if isinstance(self.transport, MailFile):
             return {
                 user.person: f"{user.person}@thidua.invalid" for user in people(ledger)
             } | emails
@@ -190,16 +190,16 @@ class Mail(NamedTuple):
         message["From"] = Address(self.sender, addr_spec=self.email)
         message["To"] = Address(addr_spec=recipient)
         message["Subject"] = letter.subject
-        message["Date"] = letter.queued.astimezone(VIETNAM)
+        message["Date"] = letter.queued_at.astimezone(VIETNAM)
         domain = self.email.rpartition("@")[2]
-        message["Message-ID"] = f"<{letter.id}.{letter.queued.timestamp():.6f}@{domain}>"
+        message["Message-ID"] = f"<{letter.id}.{letter.queued_at.timestamp():.6f}@{domain}>"
         message["Auto-Submitted"] = "auto-generated"  # so that no absence notice answers (RFC 3834)
         if letter.secret:
-            stop = quote(f"{self.address}{letters.STOP_PATH}/{letter.secret}", safe=":/[]")
+            stop = quote(f"{self.base_url}{letters.STOP_PATH}/{letter.secret}", safe=":/[]")
             message.set_raw("List-Unsubscribe", f"<{stop}>")
             if stop.startswith("https:"):  # RFC 8058, 3.1
                 message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
-        to_file = isinstance(self.way, MailFile)
+        to_file = isinstance(self.transport, MailFile)
         message.set_content(letter.body, cte="8bit" if to_file else "quoted-printable")
         return message
 
@@ -216,7 +216,7 @@ def _server(settings: Settings, sender: str) -> MailServer:
             "THIDUA_SMTP cần dạng smtp://máy-chủ:587 hoặc smtps://máy-chủ:465; tên và mật khẩu đặt "
             "ở THIDUA_SMTP_USER, THIDUA_SMTP_PASSWORD"
         )
-    if url.scheme == "plain" and not _is_here(host):
+    if url.scheme == "plain" and not _is_loopback(host):
         raise MailUnusable(
             "THIDUA_SMTP dạng plain:// không mã hóa, nên chỉ dùng cho máy chủ thư trên chính máy "
             "này, như plain://127.0.0.1:25"
@@ -227,7 +227,7 @@ def _server(settings: Settings, sender: str) -> MailServer:
     return MailServer(url.scheme, host, port, user, password, sender)
 
 
-def _is_here(host: str) -> bool:
+def _is_loopback(host: str) -> bool:
     with suppress(ValueError):
         return ip_address(host).is_loopback
     return host == "localhost"
@@ -247,7 +247,7 @@ def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda:
     addresses = mail.addresses(ledger)
     is_connected, served_count, program_error = False, 0, None
     try:
-        with mail.way.opened() as connection:
+        with mail.transport.connect() as connection:
             is_connected = True
             for letter in waiting:
                 if is_leaving():
@@ -265,7 +265,7 @@ def deliver(ledger: Ledger, mail: Mail, is_leaving: Callable[[], bool] = lambda:
         # A server that stops after some letters limits their rate: the next round goes on there.
         # One that stops at the first letter may stumble over it, so that one makes way for others.
         if is_connected and not served_count:
-            letters.put_off(ledger, ids[:1], fault)
+            letters.retry_later(ledger, ids[:1], fault)
         letters.hold(ledger, ids, fault, away=not is_connected)
         raise
     if program_error:
@@ -288,7 +288,7 @@ def _send(
             connection.hand_over(message)
             letters.end(ledger, letter.id)
     except smtplib.SMTPResponseException as reply:
-        if refusing(reply) is not Refusing.SENDER:
+        if classify_refusal(reply) is not RefusalKind.SENDER:
             _record_refusal(ledger, letter, reply, is_claimed=is_claimed)
             return None
         if is_claimed:
@@ -312,10 +312,10 @@ def _send(
 def _record_refusal(
     ledger: Ledger, letter: QueuedLetter, reply: smtplib.SMTPResponseException, *, is_claimed: bool
 ) -> None:
-    if refusing(reply) is Refusing.LETTER_FOR_GOOD:
+    if classify_refusal(reply) is RefusalKind.LETTER_FOR_GOOD:
         letters.end(ledger, letter.id, f"{REFUSED}; {quote_reply(reply)}")
     else:
-        letters.put_off(ledger, [letter.id], quote_reply(reply), was_refused=is_claimed)
+        letters.retry_later(ledger, [letter.id], quote_reply(reply), was_refused=is_claimed)
 
 
 def cause(error: OSError) -> str:
@@ -330,12 +330,12 @@ def cause(error: OSError) -> str:
         case ssl.SSLCertVerificationError():
             return f"chứng thư của máy chủ thư không được tin: {error.verify_message}"
         case _ if error.filename is not None:
-            return in_words(error)
+            return describe_os_error(error)
         case _:
-            return f"không gặp được máy chủ thư: {why(error)}"
+            return f"không gặp được máy chủ thư: {os_error_reason(error)}"
 
 
-def post(
+def queue_and_deliver(
     ledger: Ledger, mail: Mail, failed: Callable[[Exception], None], is_leaving: Callable[[], bool]
 ) -> None:
     """Queue the due reminders, then send all due letters. Errors are passed to `failed`."""
@@ -345,9 +345,9 @@ def post(
             ledger,
             datetime.now(VIETNAM),
             lambda: mail.addresses(ledger).keys(),
-            address=mail.address,
+            address=mail.base_url,
             sender=mail.sender,
-            trial=isinstance(mail.way, MailFile),
+            trial=isinstance(mail.transport, MailFile),
         )
 
     for step in (queue, lambda: deliver(ledger, mail, is_leaving)):
@@ -365,7 +365,7 @@ def delivering(ledger: Ledger, mail: Mail, on_error: Callable[[Exception], None]
 
     def run() -> None:
         while not stop.is_set():
-            post(ledger, mail, on_error, stop.is_set)
+            queue_and_deliver(ledger, mail, on_error, stop.is_set)
             stop.wait(EVERY_SECONDS)
 
     stop = threading.Event()

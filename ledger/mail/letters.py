@@ -23,7 +23,7 @@ PAUSES_MINUTES = (5, 30, 120, 480, 1440)
 """The delay before each retry. If the last retry fails, the letter is given up."""
 UNTRIED_DAYS = 4
 """How long a letter waits for a mail server that cannot be reached (RFC 5321, 4.5.4.1)."""
-HANDING_MINUTES = 10
+CLAIM_TIMEOUT_MINUTES = 10
 """A letter that has been claimed for this long without an outcome counts as interrupted."""
 SHOWN_DAYS, KEPT_DAYS = 14, 60
 """How long a letter that was not sent is shown, and how long any letter is kept without its text.
@@ -34,6 +34,8 @@ WAITING = "đang chờ gửi lại"
 STOP_PATH = "/sign-in/letters"
 """Below this path, a letter's secret leads to the page that stops letters."""
 
+# Columns of `desk.letters`: `handed` is when a letter was claimed, `ended` when it was sent or
+# given up (which erases its text), `due` when it is tried next, and `fault` why it was not sent.
 _QUEUE = (
     "with round as (insert into desk.letter_rounds (kind, day, upto) values (%s, %s, %s)"
     " on conflict do nothing returning day)"
@@ -105,7 +107,7 @@ class QueuedLetter(NamedTuple):
     person: str
     subject: str
     body: str
-    queued: datetime
+    queued_at: datetime
     secret: str = ""
 
 
@@ -114,7 +116,7 @@ class UnsentLetter(NamedTuple):
 
     person: str
     subject: str
-    queued: datetime
+    queued_at: datetime
     why: str
 
 
@@ -132,14 +134,17 @@ def latest_round(ledger: Ledger, kind: str) -> Round | None:
 
 
 def queue(ledger: Ledger, kind: str, letter_round: Round, letters: Sequence[NewLetter]) -> None:
-    """Queue the letters of a round, all or none; nothing if the round was queued already."""
+    """Queue the letters of a round, all or none; nothing if the round was queued already.
+
+    This also deletes all letters older than `KEPT_DAYS`.
+    """
     parts = [[letter[n] for letter in letters] for n in range(len(NewLetter._fields))]
     with ledger.glancing() as connection:
         connection.execute(_QUEUE, (kind, letter_round.day, letter_round.upto, *parts))
         connection.execute(_FORGET, (KEPT_DAYS,))
 
 
-def queueing(letters: Sequence[NewLetter]) -> Write:
+def queue_statement(letters: Sequence[NewLetter]) -> Write:
     """Return the statement that queues letters in the transaction of an act."""
     return _QUEUE_WITH_ACT, columns(letters)
 
@@ -176,7 +181,9 @@ def end(ledger: Ledger, letter: int, fault: str | None = None) -> None:
     ledger.execute(_END, (fault, letter))
 
 
-def put_off(ledger: Ledger, ids: Sequence[int], fault: str, *, was_refused: bool = False) -> None:
+def retry_later(
+    ledger: Ledger, ids: Sequence[int], fault: str, *, was_refused: bool = False
+) -> None:
     """Try letters again after a pause, or give them up after the last one.
 
     `was_refused`: the server answered that it did not take them, so they may be handed over again.
@@ -211,14 +218,14 @@ def unsent(ledger: Ledger, *, waiting: bool = False) -> list[UnsentLetter]:
     parameters = {
         "unknown": UNKNOWN,
         "waits": WAITING,
-        "minutes": HANDING_MINUTES,
+        "minutes": CLAIM_TIMEOUT_MINUTES,
         "days": SHOWN_DAYS,
     }
     rows = ledger.rows(_UNSENT, {**parameters, "waiting": waiting})
     return [UnsentLetter(*row) for row in rows]
 
 
-def reader(ledger: Ledger, secret: str) -> str | None:
+def person_for_secret(ledger: Ledger, secret: str) -> str | None:
     """Return the person of the letter with this secret; None if no such letter is kept."""
     try:
         key = UUID(secret)
@@ -228,7 +235,7 @@ def reader(ledger: Ledger, secret: str) -> str | None:
     return row[0] if row else None
 
 
-def without_letters(ledger: Ledger) -> frozenset[str]:
+def unsubscribed_persons(ledger: Ledger) -> frozenset[str]:
     """Return the persons who want no letters."""
     return frozenset(ledger.column("select person from desk.without_letters"))
 
@@ -238,9 +245,9 @@ def drop(ledger: Ledger, person: str) -> None:
     ledger.execute(_DROP, (person,))
 
 
-def choose(ledger: Ledger, person: str, *, wanted: bool) -> None:
+def set_subscription(ledger: Ledger, person: str, *, wanted: bool) -> None:
     """Subscribe or unsubscribe a person. Unsubscribing also drops their queued letters."""
     ledger.execute(_WANT if wanted else _STOP, (person,))
     if not wanted:
         drop(ledger, person)
-    ledger.journal.wait_replicated()  # a repeated choice writes nothing
+    ledger.journal.wait_replicated()  # explicitly, because a repeated choice writes nothing

@@ -22,7 +22,7 @@ _OF_SENDER = re.compile(
 _OF_POLICY = re.compile(r"^5\.7\.|relay(ing)? (access|denied|not)|to relay", re.IGNORECASE)
 
 
-class Refusing(Enum):
+class RefusalKind(Enum):
     """What a refusal is about."""
 
     SENDER = auto()
@@ -32,7 +32,7 @@ class Refusing(Enum):
     LETTER_FOR_GOOD = auto()
 
 
-def refusing(reply: smtplib.SMTPResponseException) -> Refusing:
+def classify_refusal(reply: smtplib.SMTPResponseException) -> RefusalKind:
     """Return what a refusal is about."""
     text = _ADDRESS.sub("", _text(reply))
     if (
@@ -40,10 +40,10 @@ def refusing(reply: smtplib.SMTPResponseException) -> Refusing:
         or reply.smtp_code in {_CLOSING, _SIGN_IN_FIRST}
         or _OF_SENDER.search(text)
     ):
-        return Refusing.SENDER
+        return RefusalKind.SENDER
     if reply.smtp_code < _PERMANENT or _OF_POLICY.search(text):
-        return Refusing.LETTER_FOR_NOW
-    return Refusing.LETTER_FOR_GOOD
+        return RefusalKind.LETTER_FOR_NOW
+    return RefusalKind.LETTER_FOR_GOOD
 
 
 def quote_reply(reply: smtplib.SMTPResponseException) -> str:

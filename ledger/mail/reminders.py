@@ -11,7 +11,7 @@ from datetime import date, datetime, time, timedelta
 
 from ledger.aggregates.season import Season
 from ledger.inspection.signals.override_list import bodies_concerned
-from ledger.inspection.signals.overriding import override_deed
+from ledger.inspection.signals.override_wording import override_deed
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.values import VIETNAM, viet, viet_day, viet_integer
@@ -20,18 +20,18 @@ from ledger.mail import letters
 from ledger.mail.letters import NewLetter, Round
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import NamesView, names_in_season, names_now, people
-from ledger.questions.organising.present_roles import PresentRole, at_work, seasons_of
+from ledger.questions.organising.present_roles import PresentRole, seasons_of, work_context
 from ledger.questions.scoring.changed_figures import ChangedCard, ChangedFigure, changed_cards
 from ledger.questions.working_year.board import WorkView, boards
-from ledger.rulebook.unitemised import UNITEMISED, line_called
+from ledger.rulebook.unitemised import UNITEMISED, line_label
 
 FROM_HOUR = time(7)
 """The earliest time of day, in Vietnam, at which letters are queued."""
-AHEAD = timedelta(days=14)
+REMINDER_HORIZON = timedelta(days=14)
 """How far ahead a letter reminds of a duty."""
 LATE_DAYS = 60
 """How many days letters mention an overdue duty; after that only the work board shows it."""
-LINES_MOST = 30
+MAX_LINES = 30
 
 OWED, FIGURES = "OWED", "FIGURES"
 
@@ -74,7 +74,7 @@ def queue_due(
     due = [k for k, last in latest.items() if last is None or last.day < begins[k]]
     if not due:
         return
-    recipients = set(readers()) - letters.without_letters(ledger)
+    recipients = set(readers()) - letters.unsubscribed_persons(ledger)
     oldest_due = date.min if trial else day - timedelta(days=LATE_DAYS)
     ending = _ENDING.format(account=f"{address}/account", sender=sender)
     for kind in due:
@@ -100,29 +100,33 @@ def _duty_letters(
     ending: str,
     oldest_due: date,
 ) -> Iterator[NewLetter]:
-    """Yield a letter for each person with duties due between `oldest_due` and `day + AHEAD`."""
-    roles_by_person = {person: at_work(ledger, person, day).roles for person in sorted(recipients)}
+    """Yield a letter for each person with duties due from `oldest_due` to `REMINDER_HORIZON`."""
+    roles_by_person = {
+        person: work_context(ledger, person, day).roles for person in sorted(recipients)
+    }
     parts: dict[str, list[str]] = defaultdict(list)
-    for season in sorted(
-        {s for roles in roles_by_person.values() for role in roles for s in role.seasons}
-    ):
+    all_roles = [role for roles in roles_by_person.values() for role in roles]
+    for season in sorted({season for role in all_roles for season in role.seasons}):
         working = [
             (person, role)
             for person in roles_by_person
-            for role in at_work(ledger, person, day, season).roles
+            for role in work_context(ledger, person, day, season).roles
             if season in role.seasons
         ]
         actors = {(r.body, r.role): r.actor(p) for p, r in working}
         role_boards = boards(ledger, season, [*actors.values()], valid_on=day)
         duties_by_role = {
-            role: [work for work in board.own if work.due and oldest_due <= work.due <= day + AHEAD]
+            role: [
+                work
+                for work in board.own
+                if work.due and oldest_due <= work.due <= day + REMINDER_HORIZON
+            ]
             for role, board in zip(actors, role_boards, strict=True)
         }
         names = names_in_season(ledger, season, None, None)
         for person, role in working:
-            if duties := [
-                _duty_line(work, role, names) for work in duties_by_role[role.body, role.role]
-            ]:
+            if due_work := duties_by_role[role.body, role.role]:
+                duties = [_duty_line(work, role, names) for work in due_work]
                 several = len(seasons_of(roles_by_person[person], role.body, role.role)) > 1
                 parts[person].append(
                     _role_paragraph(role, duties, address, season if several else None)
@@ -217,12 +221,12 @@ def _figure_line(figure: ChangedFigure) -> str:
     before = "chưa có điểm" if figure.before is None else f"{viet(figure.before)} điểm"
     after = "chưa có điểm" if figure.after is None else f"{viet(figure.after)} điểm"
     name = f" ({figure.name})" if figure.name else ""
-    line = line_called(figure.criterion, [figure.criterion] if figure.name == UNITEMISED else ())
+    line = line_label(figure.criterion, [figure.criterion] if figure.name == UNITEMISED else ())
     return f"{line[0].upper()}{line[1:]}{name}: từ {before} thành {after}"
 
 
 def _bullet_list(lines: Sequence[str]) -> list[str]:
-    """Format up to `LINES_MOST` lines as bullets, followed by a count of the rest."""
-    bullets = [f"- {line}" for line in lines[:LINES_MOST]]
+    """Format up to `MAX_LINES` lines as bullets, followed by a count of the rest."""
+    bullets = [f"- {line}" for line in lines[:MAX_LINES]]
     omitted_count = len(lines) - len(bullets)
     return [*bullets, f"- và {omitted_count} mục khác"] if omitted_count else bullets

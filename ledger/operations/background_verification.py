@@ -21,12 +21,12 @@ from typing import Self
 from ledger.journal.checking.verdict import VerdictFile
 from ledger.journal.migrations import needs_migration, shipped_migrations
 from ledger.journal.server.connecting import connect
-from ledger.operations.bootstrap import speaking_of, warn
+from ledger.operations.bootstrap import warn, warning_about
 from ledger.operations.bootstrap.verdicts import NotVerified, verify_unattended
-from ledger.operations.troubles import trouble_of
-from ledger.projections.definition import definition
+from ledger.operations.troubles import error_for_operator
+from ledger.projections.code_fingerprint import projection_fingerprint
 from ledger.projections.shipped import PROJECTIONS
-from ledger.projections.tables import stale
+from ledger.projections.tables import has_stale_tables
 from ledger.settings import Settings
 
 ROUND_SECONDS = 60.0
@@ -71,7 +71,7 @@ class BackgroundVerification:
                     finally:
                         child.kill()
             except OSError as error:
-                warn(f"chưa tự kiểm chứng được: {trouble_of(error)}")
+                warn(f"chưa tự kiểm chứng được: {error_for_operator(error)}")
             self._stopping.wait(ROUND_SECONDS)
 
     def _run_rounds(self, child: Popen[bytes]) -> None:
@@ -96,7 +96,7 @@ class BackgroundVerification:
 
 def _release() -> str:
     """Return what identifies the tables that the installed code expects."""
-    return f"{len(shipped_migrations())}-{definition()}"
+    return f"{len(shipped_migrations())}-{projection_fingerprint()}"
 
 
 def _working_seconds() -> float:
@@ -118,14 +118,14 @@ def _verify_on_request(release_of_service: str) -> None:
         began = _working_seconds()
         fields, owner = json.loads(line)
         settings = Settings(**fields)
-        with speaking_of(settings.data.name):
+        with warning_about(settings.data.name):
             try:
                 _verify(settings, owner, release_of_service)
                 failures[settings.data] = 0
             except Exception as error:  # noqa: BLE001 — one ledger must not stop the others
                 failures[settings.data] += 1
                 if failures[settings.data] % _WARN_EVERY == _FIRST_WARNING:
-                    cause = error if isinstance(error, NotVerified) else trouble_of(error)
+                    cause = error if isinstance(error, NotVerified) else error_for_operator(error)
                     warn(settings.without_secrets(f"chưa tự kiểm chứng được: {cause}"))
         os.write(sys.stdout.fileno(), f"{_working_seconds() - began}\n".encode())
 
@@ -135,7 +135,7 @@ def _verify(settings: Settings, owner: str, release_of_service: str) -> None:
         raise NotVerified("chương trình đã được thay, hãy khởi động lại dịch vụ")
     # The service has prepared these tables, and they could not be compared if they seemed outdated.
     with connect(owner) as connection:
-        if needs_migration(connection) or stale(connection, PROJECTIONS):
+        if needs_migration(connection) or has_stale_tables(connection, PROJECTIONS):
             failure = "tables", "cấu trúc của cơ sở dữ liệu đã bị đổi trong lúc dịch vụ chạy"
             VerdictFile(settings.log_home).note_failures([failure])
     verify_unattended(settings, owner, in_one_process=True)

@@ -15,24 +15,24 @@ import psycopg
 
 from ledger.journal.event_rows import last_position
 from ledger.journal.server.connecting import connect
-from ledger.journal.server.passwords import file_of, stored_login
+from ledger.journal.server.passwords import password_file, stored_login
 from ledger.kernel.bilingual import both
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from ledger.proofs.signing.promises import PromiseReader, last_promised
 from ledger.settings import FIRST_START, Settings
 
-_COMPARED = 100
+_PROMISES_COMPARED = 100
 """How many of the first promises are compared."""
-_FOUNDING = (
+_FOUNDING_ADVICE = (
     "Muốn mở sổ mới bằng PostgreSQL nhúng thì chạy «thidua init» khi chưa đặt THIDUA_PUBLIC_URL và "
     "THIDUA_ISSUER"
 )
 
 
-def refuse_many(settings: Settings) -> None:
+def refuse_hosting_settings(settings: Settings) -> None:
     """Raise CannotRun if the settings are for many hosted ledgers rather than for one."""
     if settings.ledgers is not None:
         raise CannotRun(
@@ -41,13 +41,13 @@ def refuse_many(settings: Settings) -> None:
         )
 
 
-def refuse_second(settings: Settings, *, must_exist: bool, log_counts: bool) -> None:
+def refuse_second_database(settings: Settings, *, must_exist: bool, log_counts: bool) -> None:
     """Raise CannotRun if an embedded database would be created although the ledger is elsewhere.
 
     `must_exist`: the ledger must exist already. `log_counts`: a log without its database counts as
     a sign of another one; only a restore may create a database next to a log.
     """
-    if settings.database_url is not None or is_there(settings.data / "postgres"):
+    if settings.database_url is not None or path_exists(settings.data / "postgres"):
         return
     if (
         says := _sign_of_password(settings)
@@ -67,7 +67,7 @@ def refuse_second(settings: Settings, *, must_exist: bool, log_counts: bool) -> 
         )
 
 
-def refuse_leftover(settings: Settings, owner: str) -> None:
+def refuse_leftover_database(settings: Settings, owner: str) -> None:
     """Refuse an existing embedded database that is not the data directory's ledger.
 
     An earlier release created it when DATABASE_URL was missing, or the ledger has moved to another
@@ -76,9 +76,10 @@ def refuse_leftover(settings: Settings, owner: str) -> None:
     if settings.database_url is not None:
         return
     password_sign = _sign_of_password(settings)
-    if not (says := password_sign or (not _awaits_office(settings) and _sign_of_office(settings))):
+    says = password_sign or (not _awaits_office(settings) and _sign_of_office(settings))
+    if not says:
         return
-    events = recorded(owner)
+    events = recorded_event_count(owner)
     if not events or (password_sign and events < last_promised(settings.log_home / "promises")):
         raise CannotRun(
             f"thiếu DATABASE_URL, địa chỉ cơ sở dữ liệu của sổ: {says}. Cơ sở dữ liệu nhúng trong "
@@ -86,9 +87,9 @@ def refuse_leftover(settings: Settings, owner: str) -> None:
         )
 
 
-def refuse_missing(owner: str) -> None:
+def refuse_missing_ledger(owner: str) -> None:
     """Raise CannotRun if the configured database has no ledger; nothing is created."""
-    if recorded(owner) is None:
+    if recorded_event_count(owner) is None:
         raise CannotRun(
             both(
                 "chưa có sổ nào trong cơ sở dữ liệu theo DATABASE_URL: xem lại địa chỉ đó; sổ "
@@ -100,14 +101,18 @@ def refuse_missing(owner: str) -> None:
         )
 
 
-def refuse_another(settings: Settings, owner: str) -> None:
+def refuse_mismatched_database(settings: Settings, owner: str) -> None:
     """Raise CannotRun if the database and the data directory belong to different ledgers.
 
     They do if none of the first events in the directory's promises file (the events confirmed to
     users) has the same hash in the database.
     """
     promises = settings.log_home / "promises"
-    if settings.database_url is None or not is_there(promises) or not recorded(owner):
+    if (
+        settings.database_url is None
+        or not path_exists(promises)
+        or not recorded_event_count(owner)
+    ):
         return
     first = _first_promises(promises)
     with connect(owner) as connection:
@@ -125,7 +130,7 @@ def refuse_another(settings: Settings, owner: str) -> None:
         )
 
 
-def recorded(owner: str) -> int | None:
+def recorded_event_count(owner: str) -> int | None:
     """Return the number of events in a database; None if it has no ledger."""
     with connect(owner) as connection:
         try:
@@ -145,19 +150,19 @@ def is_office(settings: Settings, origins: set[str]) -> bool:
 
 def _awaits_office(settings: Settings) -> bool:
     """Say whether `thidua start` made this ledger, which is empty until its first page is used."""
-    return is_there(settings.data / FIRST_START)
+    return path_exists(settings.data / FIRST_START)
 
 
 def _sign_of_password(settings: Settings) -> str | None:
     """Return in words that the stored service password points to another database, or None."""
     if stored_login(settings.data) is None:
         return None
-    return f"{file_of(settings.data)} là mật khẩu của dịch vụ vào cơ sở dữ liệu đó"
+    return f"{password_file(settings.data)} là mật khẩu của dịch vụ vào cơ sở dữ liệu đó"
 
 
 def _sign_of_log(settings: Settings) -> str | None:
     log = settings.log_home / "log"
-    if not is_there(policy_file(log)):
+    if not path_exists(policy_file(log)):
         return None
     return (
         f"{log} là nhật ký của một sổ, mà cơ sở dữ liệu của sổ đó không ở đây. Nếu sổ dùng "
@@ -170,14 +175,14 @@ def _sign_of_office(settings: Settings) -> str | None:
         return None
     variables = {"THIDUA_PUBLIC_URL": settings.public_url, "THIDUA_ISSUER": settings.issuer}
     if set_variables := " và ".join(name for name, value in variables.items() if value):
-        return f"đã đặt {set_variables}, nên đây là sổ của cơ quan. {_FOUNDING}"
+        return f"đã đặt {set_variables}, nên đây là sổ của cơ quan. {_FOUNDING_ADVICE}"
     return None
 
 
 def _first_promises(promises: Path) -> dict[int, bytes]:
     """Return the first promises of a ledger by position; empty if its beginning is unknown."""
     try:
-        leaves = dict(islice(PromiseReader(promises).fresh(), _COMPARED))
+        leaves = dict(islice(PromiseReader(promises).unread_promises(), _PROMISES_COMPARED))
     except MerkleError:  # reported when the file is written or verified
         return {}
     return leaves if 1 in leaves else {}

@@ -1,7 +1,8 @@
 """Share the last failed command (`act`) between processes, in a file, for the health check.
 
-The promises file grows with every recorded command. The note stores that file's size, so it
-expires by itself once a command succeeds, and a success has nothing to clear.
+The promises file lists the events that were confirmed to users, so it grows with every recorded
+command. The note of a failure stores that file's size. It thus expires by itself once a command
+succeeds, and a success has nothing to clear.
 """
 
 import json
@@ -18,14 +19,14 @@ def note_failed_act(promises: Path, size: int, says: str = "", seconds: float = 
     """Note a failure while the promises file has `size`; the message `says` lasts `seconds`."""
     note = json.dumps([size, says, time.time() + seconds]).encode()
     with suppress(OSError):  # the disk check reports this
-        durable.place(promises.with_name(_FILE), note, over=lambda _: True)
+        durable.write_shared(promises.with_name(_FILE), note, over=lambda _: True)
 
 
 def failed_act(promises: Path) -> str | None:
     """Return the failure's message, empty if it has expired; None if the last command succeeded."""
     with suppress(OSError, ValueError, TypeError):
         size, says, until = json.loads(promises.with_name(_FILE).read_bytes())
-        if size == size_of(promises):
+        if size == promises_size(promises):
             return str(says) if time.time() < until else ""
     return None
 
@@ -36,7 +37,7 @@ def forget_failed_act(promises: Path) -> None:
         promises.with_name(_FILE).unlink()
 
 
-def size_of(promises: Path) -> int:
+def promises_size(promises: Path) -> int:
     """Return the size of the promises; 0 without a file."""
     with suppress(OSError):
         return promises.stat().st_size

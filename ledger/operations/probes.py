@@ -2,6 +2,9 @@
 
 A probe returns None if its part works. Otherwise it returns the cause in one line for the
 administrator, with addresses and paths, but without passwords, persons or the contents of requests.
+
+The "log" is the transparency log, which publishes signed checkpoints of the events. `service` and
+`owner` are the database connection strings of the service's login and of the database's owner.
 """
 
 import json
@@ -20,14 +23,14 @@ from ledger.journal.checking.known_keys import KeyUnknown
 from ledger.journal.clock import ClockWatch, ClockWrong
 from ledger.journal.entries import SignedEntries
 from ledger.journal.server.addresses import for_role, servers_of
-from ledger.journal.server.connecting import cause, connect, only_reads, reason, refusal
+from ledger.journal.server.connecting import cause, connect, is_standby, login_refusal, reason
 from ledger.journal.server.passwords import stored_login
-from ledger.kernel.system_errors import why
+from ledger.kernel.system_errors import os_error_reason
 from ledger.log.view import LogView
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from ledger.proofs.signing.keys import Keyring, KeyUnusable
 from ledger.proofs.signing.promises import (
-    BROKEN,
+    PROMISES_BROKEN_MESSAGE,
     Promises,
     PromisesBroken,
     last_promised,
@@ -41,7 +44,7 @@ ROOM_BYTES = 2**20
 
 
 def why_unwritable(directory: Path, room: int) -> str | None:
-    """Return why a directory takes no file, or has fewer than `room` bytes free."""
+    """Return why a directory takes no file or lacks `room` bytes, or the temp disk is full."""
     try:
         if full := full_disk(directory, room):
             return full
@@ -52,7 +55,7 @@ def why_unwritable(directory: Path, room: int) -> str | None:
     except FileNotFoundError:
         return None  # nothing has been written yet
     except OSError as error:
-        return f"không ghi được vào {directory}: {why(error)}"
+        return f"không ghi được vào {directory}: {os_error_reason(error)}"
     return None
 
 
@@ -68,26 +71,26 @@ def full_disk(data: Path, room: int) -> str | None:
     return None
 
 
-def why_promises_closed(promises: Path) -> str | None:
+def why_promises_unwritable(promises: Path) -> str | None:
     """Return why the promises file (the events confirmed to users) cannot be appended to."""
     try:
         if last_promised(promises):
             os.close(os.open(promises, os.O_WRONLY | os.O_APPEND))
     except OSError as error:
-        return BROKEN.format(promises, why(error))
+        return PROMISES_BROKEN_MESSAGE.format(promises, os_error_reason(error))
     return None
 
 
 def why_promises_broken(promises: Promises) -> str | None:
     """Return why this process cannot write its promises."""
     try:
-        promises.ready()
+        promises.ensure_writable()
     except PromisesBroken as broken:
         return str(broken)
     return None
 
 
-def why_away(service: str) -> str | None:
+def why_unreachable(service: str) -> str | None:
     """Return why the database refuses connections; None if it accepts them."""
     try:
         connect_briefly(service).close()
@@ -106,14 +109,14 @@ def why_locked_out(owner: str, data: Path) -> str | None:
         try:
             connect_briefly(service).close()
         except psycopg.OperationalError as error:
-            return why_refused(service, error) if refusal(error) else None
+            return why_refused(service, error) if login_refusal(error) else None
     return None
 
 
 def why_key_refused(connection: psycopg.Connection[Any], keys: Keyring) -> str | None:
     """Return why the ledger does not accept the application's key, if that can be read."""
     try:
-        SignedEntries(keys.app, keyring=keys).hold(connection)
+        SignedEntries(keys.app, keyring=keys).hold_key(connection)
     except (KeyUnknown, MerkleError) as error:
         return str(error)
     except KeyUnusable, OSError, psycopg.ProgrammingError:
@@ -169,7 +172,7 @@ def location(service: str) -> str:
 def why_read_only(connection: psycopg.Connection[Any], service: str) -> str | None:
     """Return a message if the server is a read-only standby, else None."""
     says = f"máy chủ PostgreSQL chỉ cho đọc, chưa ghi được ({location(service)})"
-    return says if only_reads(connection) else None
+    return says if is_standby(connection) else None
 
 
 def why_unproven(
@@ -209,13 +212,18 @@ def log_trouble(view: LogView | None, since: float) -> str | None:
         return None
     since = since if since <= time.time() else 0  # the clock was set back
     alarm = view.alarm() if _modified_time(view.directory / "alarm.json") >= since else None
-    return alarm or "; ".join(in_the_way(view.directory / "status.json", since)) or None
+    return alarm or "; ".join(log_status_problems(view.directory / "status.json", since)) or None
 
 
-def in_the_way(status: Path, since: float) -> Iterator[str]:
-    """Return the log's own status, without harmless items and those reported as another part."""
+def log_status_problems(status: Path, since: float) -> Iterator[str]:
+    """Yield the problems in the log's status file, unless it was written before `since`.
+
+    It omits ELSEWHERE, which is harmless, and DATABASE_AWAY, which the database's check reports.
+    """
     with suppress(OSError, ValueError, KeyError, TypeError):
-        for trouble in json.loads(status.read_bytes()) if _modified_time(status) >= since else ():
+        if _modified_time(status) < since:
+            return
+        for trouble in json.loads(status.read_bytes()):
             if trouble["code"] not in {"ELSEWHERE", "DATABASE_AWAY"}:
                 yield f"{trouble['code']}: {trouble['words']}"
 

@@ -1,8 +1,12 @@
 """Repair damaged journal rows from a backup, or accept that they are lost (ADR 21).
 
-This is the only code that writes over rows of the journal. It trusts the backup no more than the
-database: an event, text or file is put back only if it passes the tamper check of reads. A text
-is the erasable part of an event; an entry is an event's signed record.
+This is the only code that writes over rows of the journal. It loads the backup into temporary
+tables (`pg_temp`), keeps the rows that differ from the live ones, and swaps them in within one
+transaction. It trusts the backup no more than the database: an event, text or file is put back only
+if it passes the tamper check of ordinary reads. A text is the erasable part of an event; an entry
+is an event's signed record. `outside` is evidence kept outside the database, such as the
+transparency log. The verdict is a file that lists the ledger's integrity failures and accepted
+losses, each under a subject, such as a stream. `owner` is the database owner's connection string.
 
 A missing text is put back only if no event is damaged or missing, because that event could be the
 order that erased it. The unsigned rows of `commands` are put back unchecked; the next verification
@@ -23,13 +27,13 @@ from ledger.journal.checking.checked_reads import CheckedReads, Damaged
 from ledger.journal.checking.damage_scan import all_damage, damaged_events
 from ledger.journal.checking.verdict import VerdictLine
 from ledger.journal.erasure import erase_again
-from ledger.journal.event_rows import PLAIN, WHOLE, WITH_ENTRIES
+from ledger.journal.event_rows import SELECT_EVENTS, SELECT_WITH_ENTRIES, SELECT_WITH_ERASABLE
 from ledger.journal.server.connecting import connect
 from ledger.kernel import durable
 from ledger.kernel.bilingual import both, english_of, prefer_english
 from ledger.log.alarm import CannotRun
 from ledger.operations.backup.restoring import Backup
-from ledger.operations.backup.tables import SPELLING, DumpedTable
+from ledger.operations.backup.tables import ROW_FORMAT_SETTINGS, DumpedTable
 from ledger.operations.bootstrap import rebuild
 from ledger.operations.bootstrap.log import missing_events
 from ledger.operations.bootstrap.read_check import configured_read_check
@@ -40,7 +44,7 @@ from ledger.settings import Settings
 
 # ruff: noqa: S608 — statements are put together from the names below; no value is ever in them
 
-_KEYS = {
+_TABLE_KEYS = {
     "events": "notification_id",
     "entries": "position",
     "stream_keys": "stream",
@@ -66,6 +70,7 @@ _NEEDLESS_COMMANDS = """
      where not exists (select from pg_temp.events where notification_id between first and last);
 """
 """Commands are not signed, so none is replaced, and one comes back only with its events."""
+# The positions of restored events and entries, and of the first event under each restored key.
 _POSITIONS = """
     select notification_id from pg_temp.events union select position from pg_temp.entries
     union select notification_id from ledger.events join pg_temp.stream_keys
@@ -77,7 +82,8 @@ _COLUMNS = """
       left join ledger.stream_keys on stream = originator_id
      where notification_id = any(%s) order by notification_id
 """
-_ERASURE_EVENTS = f"{PLAIN} where topic = '{ErasureOrdered.topic}' order by notification_id"
+_ERASURE_EVENTS = f"{SELECT_EVENTS} where topic = '{ErasureOrdered.topic}' order by notification_id"
+# Discards the backup's texts that the ledger lacks, and counts those not known to be erased.
 _WITHHOLD_TEXTS = """
     with gone as (
         delete from pg_temp.erasable old
@@ -86,6 +92,7 @@ _WITHHOLD_TEXTS = """
     select count(*) from gone
      where not exists (select from ledger.erasures e where e.position = gone.position)
 """
+# Discards the backup's files that the ledger lacks and no command, document or event refers to.
 _UNNAMED_FILES = """
     delete from pg_temp.files where sha256 in (
         select sha256 from pg_temp.files
@@ -120,12 +127,12 @@ def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
     trial = CheckedReads(checked_reads.outside)  # a bad backup must not give the ledger a verdict
     evidence = None
     with connect(owner) as connection:
-        connection.execute(SPELLING.format("off"))
+        connection.execute(ROW_FORMAT_SETTINGS.format("off"))
         try:
-            _load(connection, backup)
+            _load_differing_rows(connection, backup)
             is_behind = bool(missing_events(settings, owner))
             damaged_subjects = [damage.subject for damage in damaged_events(trial, connection)]
-            displaced_rows, withheld = _put_back(
+            displaced_rows, withheld = _restore_rows(
                 connection, trial, damaged_subjects, is_behind=is_behind
             )
         except (Damaged, IntegrityError, DataError) as fault:
@@ -141,14 +148,14 @@ def repair(settings: Settings, owner: str, backup: Backup) -> Repair:
             ) from None
         row_counts = {
             table: count
-            for table in _KEYS
+            for table in _TABLE_KEYS
             if (count := connection.execute(f"select from pg_temp.{table}").rowcount)
         }
         if row_counts:
             now = f"{datetime.now(UTC):%Y%m%dT%H%M%S.%f}"
             evidence = settings.log_home / f"repair-{now}.jsonl"
-            durable.place(evidence, "".join(displaced_rows).encode(), mode=0o600)
-            # Read models and caches may hold the forgery, so only a verification ends this.
+            durable.write_shared(evidence, "".join(displaced_rows).encode(), mode=0o600)
+            # Read models and caches may be forged: note a failure, which a verification must clear.
             checked_reads.verdicts.note_failures([(evidence.name, f"đã chép lại: {row_counts}")])
         connection.commit()
         return Repair(row_counts, evidence, withheld, all_damage(checked_reads, connection))
@@ -159,13 +166,14 @@ def accept_losses(
 ) -> list[str]:
     """Accept that damaged data has no true copy, and rebuild the read models without it.
 
-    Returns the verifier's findings that are accepted with it. Raises CannotRun unless `subjects`
-    are exactly those that are damaged now and not yet accepted.
+    Returns the verifier's findings that are accepted with it. Raises CannotRun if nothing is
+    damaged, or `subjects` omits damage that is not yet accepted, or names something undamaged.
     """
     checked_reads = configured_read_check(settings)
     with connect(owner) as connection:
         damaged_subjects = {damage.subject for damage in all_damage(checked_reads, connection)}
     new = damaged_subjects - checked_reads.verdicts.read().losses
+    # All new damage must be named. Damage that was accepted before may be named again.
     if not (damaged_subjects and new <= {*subjects} <= damaged_subjects):
         names = ", ".join(sorted(new)) or both("không có", "none")
         raise CannotRun(
@@ -181,10 +189,11 @@ def accept_losses(
     rebuild(owner, [], checked=checked_reads)
     request = verification_request(settings, owner)
     tampering = verify_and_note(settings, request).tampering
+    # Damaged data has its `where` as its subject. Any found now is new, so is not accepted.
     findings = {
         subject: finding
         for subject, finding in tampering.items()
-        if finding.check not in _NEVER_ACCEPTED and subject != finding.where  # or damaged since
+        if finding.check not in _NEVER_ACCEPTED and subject != finding.where
     }
     line = VerdictLine(kind="accepted", says=reason, losses=losses, findings=tuple(findings))
     checked_reads.verdicts.append(line)
@@ -192,29 +201,30 @@ def accept_losses(
     return [both(f"{subject}: {f.says}", english_of(f.line)) for subject, f in findings.items()]
 
 
-def _load(connection: Connection[Any], backup: Backup) -> None:
+def _load_differing_rows(connection: Connection[Any], backup: Backup) -> None:
     """Copy the backup's rows into temporary tables, and keep those that differ from the live ones.
 
     People go on recording meanwhile: what they append is not in the backup.
     """
-    for table in _KEYS:
+    for table in _TABLE_KEYS:
         connection.execute(f"create temporary table {table} (like ledger.{table})")
     for part, data in backup.parts():
         schema, _, table = part.name.partition(".")
-        if schema == "ledger" and table in _KEYS:
+        if schema == "ledger" and table in _TABLE_KEYS:
             statement = DumpedTable(table, part.columns, "pg_temp").copy("from stdin")
             with connection.cursor() as cursor, cursor.copy(statement) as copy:
                 for piece in data:
                     copy.write(piece)
-    analyse = "analyze " + ", ".join(f"pg_temp.{table}" for table in _KEYS)
+    analyse = "analyze " + ", ".join(f"pg_temp.{table}" for table in _TABLE_KEYS)
     connection.execute(analyse)  # autovacuum does not see temporary tables
     connection.execute(_OUT_OF_SCOPE)
     for table in "events", "entries", "stream_keys", "erasable", "files":
-        key, row = _KEYS[table], "{}.body" if table == "files" else "{}.*"
+        key = _TABLE_KEYS[table]
+        compared_columns = "body" if table == "files" else "*"
         connection.execute(
             f"delete from pg_temp.{table} old using ledger.{table} live"
             f" where live.{key} = old.{key}"
-            f" and ({row.format('live')}) is not distinct from ({row.format('old')})"
+            f" and (live.{compared_columns}) is not distinct from (old.{compared_columns})"
         )
     connection.execute("create index on pg_temp.events (notification_id)")
     connection.execute(_NEEDLESS_COMMANDS)
@@ -222,7 +232,7 @@ def _load(connection: Connection[Any], backup: Backup) -> None:
     connection.execute(analyse)
 
 
-def _put_back(
+def _restore_rows(
     connection: Connection[Any],
     trial: CheckedReads,
     damaged_streams: Sequence[str],
@@ -243,7 +253,7 @@ def _put_back(
 
     connection.execute("select from ledger.head for update")
     connection.execute(_NEEDLESS_COMMANDS)  # an id may have been used since the comparison
-    for table in _KEYS:
+    for table in _TABLE_KEYS:
         connection.execute(f"alter table ledger.{table} disable trigger user")
     displaced_rows = [
         line
@@ -252,28 +262,40 @@ def _put_back(
     ]
     _expect_signed(connection, trial, positions)
 
-    is_sound, withheld = not (is_behind or damaged_events(trial, connection, streams)), 0
-    if is_sound:  # the orders are taken from checked events, as their view can be replaced
-        orders = trial.events(connection, connection.execute(_ERASURE_EVENTS).fetchall())
-        erased_positions = [position for order in orders for position in order.facts.positions]
-        connection.execute(
-            "delete from pg_temp.erasable where position = any(%s)", (erased_positions,)
-        )
+    is_sound = not (is_behind or damaged_events(trial, connection, streams))
+    withheld = 0
+    if is_sound:
+        _discard_erased_texts(connection, trial)
     else:  # a damaged or missing event may be the order that erased a text
         [(withheld,)] = connection.execute(_WITHHOLD_TEXTS).fetchall()
     displaced_rows += _replace(connection, "erasable")
-    texts = WHOLE + "where notification_id in (select position from pg_temp.erasable)"
-    rows = connection.execute(texts, binary=True).fetchall()
-    bound = [event for event in trial.events_with_texts(connection, rows) if event.commitment]
-    if len(bound) != connection.execute("select from pg_temp.erasable").rowcount:
-        raise Damaged("có phần lời không thuộc sự kiện nào")
+    _expect_committed_texts(connection, trial)
 
     displaced_rows += _replace(connection, "files")
-    for table in _KEYS:
+    for table in _TABLE_KEYS:
         connection.execute(f"alter table ledger.{table} enable trigger user")
     if is_sound:  # an erasure order may be among the events that are back
         erase_again(connection)
     return displaced_rows, withheld
+
+
+def _discard_erased_texts(connection: Connection[Any], trial: CheckedReads) -> None:
+    """Drop the backup's texts that were ordered erased, so that they do not come back."""
+    # The orders are taken from checked events, because their database view can be replaced.
+    orders = trial.events(connection, connection.execute(_ERASURE_EVENTS).fetchall())
+    erased_positions = [position for order in orders for position in order.facts.positions]
+    connection.execute("delete from pg_temp.erasable where position = any(%s)", (erased_positions,))
+
+
+def _expect_committed_texts(connection: Connection[Any], trial: CheckedReads) -> None:
+    """Raise Damaged unless each restored text matches its event's cryptographic commitment."""
+    query = (
+        SELECT_WITH_ERASABLE + "where notification_id in (select position from pg_temp.erasable)"
+    )
+    rows = connection.execute(query, binary=True).fetchall()
+    events = [event for event in trial.events_with_texts(connection, rows) if event.commitment]
+    if len(events) != connection.execute("select from pg_temp.erasable").rowcount:
+        raise Damaged("có phần lời không thuộc sự kiện nào")  # "a text belongs to no event"
 
 
 def _expect_better_entries(connection: Connection[Any], trial: CheckedReads) -> None:
@@ -288,7 +310,7 @@ def _expect_better_entries(connection: Connection[Any], trial: CheckedReads) -> 
     )
     for position, old, live in connection.execute(entries, binary=True).fetchall():
         if outside.logged_leaf(position) == leaf_hash(old) and outside.is_current(connection):
-            continue
+            continue  # the current log has the backup's entry, which settles it
         is_confirmed = outside.vouches(connection, position, old)
         if not is_confirmed or (live and outside.vouches(connection, position, live)):
             raise Damaged(f"mục ký số {position} không được nhật ký hay khóa ở máy này xác nhận")
@@ -298,7 +320,7 @@ def _expect_signed(
     connection: Connection[Any], trial: CheckedReads, positions: Sequence[int]
 ) -> None:
     """Check the events at these positions as a read does, and their other columns too."""
-    query = WITH_ENTRIES + "where notification_id = any(%s) order by notification_id"
+    query = SELECT_WITH_ENTRIES + "where notification_id = any(%s) order by notification_id"
     events = trial.check(connection, connection.execute(query, (positions,)).fetchall())
     rows = connection.execute(_COLUMNS, (positions,)).fetchall()
     if len(events) != len(positions):
@@ -311,15 +333,17 @@ def _expect_signed(
 
 def _replace(connection: Connection[Any], table: str) -> list[str]:
     """Write a temporary table's rows over the live ones; return those as lines of JSON."""
-    key = _KEYS[table]
+    key = _TABLE_KEYS[table]
     keys = f"select {key} from pg_temp.{table}"
     if table == "events":  # an event that was moved to another position still holds its version
         keys += f" union select e.{key} from ledger.events e join pg_temp.events using (state)"
     differing = f"({key}) in ({keys})"
-    # The evidence must hold no text that may have to be erased later.
-    row = "jsonb_build_object('position', position, 'sha256', encode(sha256(body), 'hex'))"
-    row = row if table == "erasable" else "to_jsonb(live)"
-    rows = connection.execute(f"select {row} from ledger.{table} live where {differing}").fetchall()
+    if table == "erasable":  # the evidence must hold no text that may have to be erased later
+        as_json = "jsonb_build_object('position', position, 'sha256', encode(sha256(body), 'hex'))"
+    else:
+        as_json = "to_jsonb(live)"
+    select = f"select {as_json} from ledger.{table} live where {differing}"
+    rows = connection.execute(select).fetchall()
     insert = f"insert into ledger.{table} select * from pg_temp.{table}"
     if table == "files":  # other tables refer to its rows
         insert += " on conflict (sha256) do update set body = excluded.body"

@@ -1,4 +1,10 @@
-"""Read model of each award's progress: nomination, proposal, decision and cancellation."""
+"""Read model of each award's progress: nomination, proposal, decision and cancellation.
+
+`level` is an award's code. `headline`, `merited` and `points` come from the eligibility verdict in
+the latest nomination, proposal or decision: its conclusion, the award that it allows, and the
+unit's total. `contradicts` says that this step went against the rules. `file` is the state of the
+unit's dossier. The status REPLACED means that the unit was nominated, but no longer is.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -19,7 +25,7 @@ from ledger.aggregates.award import (
     StandardsFound,
 )
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.directory import Contents, StateDraft, nothing_of
+from ledger.projections.directory import Contents, StateDraft, tombstone_for
 from ledger.projections.projection import Projection, Table
 
 AWARD = Table(
@@ -66,7 +72,7 @@ class AwardDraft(StateDraft[Award]):
 
     kind = Award
     tables: ClassVar[tuple[Table, ...]] = (AWARD,)
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(AWARD)
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = tombstone_for(AWARD)
 
     def __init__(self, stream: str) -> None:
         """Start with no award rows."""
@@ -77,11 +83,11 @@ class AwardDraft(StateDraft[Award]):
         """Update the award rows with an event, and return the current row of every award level."""
         facts = recorded.facts
         if isinstance(facts, AwardNominated):
-            self._put(facts, nominated_on=recorded.on)
+            self._update_row(facts, nominated_on=recorded.on)
         elif isinstance(facts, AwardProposed):
-            self._put(facts, proposed_on=recorded.on)
+            self._update_row(facts, proposed_on=recorded.on)
         elif isinstance(facts, AwardDecided):
-            self._put(facts, authority=facts.authority, decided_on=recorded.on)
+            self._update_row(facts, authority=facts.authority, decided_on=recorded.on)
             self.levels[facts.level].update(cancelled_on=None)
         elif isinstance(facts, AwardCancelled) and facts.level in self.state.decisions:
             self.levels[facts.level].update(
@@ -104,22 +110,21 @@ class AwardDraft(StateDraft[Award]):
             }
         }
 
-    def _put(
+    def _update_row(
         self,
         facts: AwardNominated | AwardProposed | AwardDecided,
         *,
         authority: str | None = None,
         **days: date,
     ) -> None:
-        self._row(facts.level).update(
-            authority=authority or self._row(facts.level).get("authority"),
+        row = self._row(facts.level)
+        row.update(
+            authority=authority or row.get("authority"),
             headline=facts.verdict.headline,
             merited=facts.verdict.award,
             points=facts.verdict.points,
             contradicts=facts.against_rules,
-            document=facts.document.printed
-            if facts.document
-            else self._row(facts.level).get("document"),
+            document=facts.document.printed if facts.document else row.get("document"),
             **days,
         )
 

@@ -1,4 +1,7 @@
-"""The totals of a scorecard, by which its unit is ranked."""
+"""The totals of a scorecard, by which its unit is ranked.
+
+A "layer" is the points at one stage of scoring: self-score (`own`), review, agreed, or council.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
@@ -7,7 +10,7 @@ from typing import Any, NamedTuple
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.projection import in_memory
+from ledger.projections.projection import rows_in_memory
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.regulation import Regulation
 
@@ -16,10 +19,11 @@ LAYER_FIELDS = {"SELF": "own", "REVIEW": "review", "AGREED": "agreed", "COUNCIL"
 
 
 class Score(NamedTuple):
-    """A unit's one total (`figure`), and its scorecard's total in each complete layer.
+    """The total that counts for a unit (`figure`), and its total in each complete layer.
 
-    `layer` is the latest layer; None if there is no total. The criteria that it is `lacking` count
-    with their self-score, so the total is then provisional. `whole_sum` is the uncapped total.
+    `layer` is the latest layer; None if there is no total. `lacking` is the number of criteria that
+    still count with their self-score, so the total is then provisional. `whole_sum` is the uncapped
+    total, and `position` that of the scorecard's last change.
     """
 
     stage: str
@@ -58,21 +62,23 @@ NO_SCORE = Score("EMPTY", None, None, None, None, None, None, 0, None, None)
 @reckoned
 def unit_scores(reckoning: Reckoning, season: str, units: tuple[str, ...]) -> Scores:
     """Return the season's scorecard totals by unit, omitting units that have no scorecard."""
-    return scores_of(
+    return scores_from_histories(
         reckoning.histories([Scorecard.stream_id(season, unit) for unit in units]).items()
     )
 
 
-def scores_of(histories: Iterable[tuple[str, Sequence[AnyRecorded]]]) -> dict[str, Score]:
+def scores_from_histories(
+    histories: Iterable[tuple[str, Sequence[AnyRecorded]]],
+) -> dict[str, Score]:
     """Fold (stream id, events) pairs of scorecards into their totals, keyed by unit code."""
     return {
-        unit: score_in(row)
+        unit: score_from_row(row)
         for stream, history in histories
-        for (_, unit), row in in_memory(CardDraft, stream, history)["score"].items()
+        for (_, unit), row in rows_in_memory(CardDraft, stream, history)["score"].items()
     }
 
 
-def score_in(row: Sequence[Any]) -> Score:
+def score_from_row(row: Sequence[Any]) -> Score:
     """Convert a row of the `score` table, without its key columns, to a `Score`."""
     card = SCORE.by_name(row)
     if card["figure"] is None:

@@ -4,10 +4,12 @@ The units of a cluster compete for a limited number of award slots ("places"), s
 depends on the others. The result is a pure function of the relevant events at a point in time. A
 what-if query passes other events, or substitutes one member's data.
 
-To find a unit's award, check `result.has_places`, then call `result.as_asked.placing.gives(unit)`.
-`result.placing` uses the full quotas, and so shows what may still be requested.
+A "placing" is the allocation of the slots. To find a unit's award, check `result.has_places`, then
+call `result.as_requested.placing.gives(unit)`. `result.placing` uses the full quotas, and so shows
+what may still be requested. A `level` is an award's code. An award with `beside` is a title, held
+in addition to a ranked award. `guidance` holds the season's quotas and tie-breaking orders.
 
-Standings, a unit's result, what-if queries and hearings use `as_asked`, in which an award that
+Standings, a unit's result, what-if queries and hearings use `as_requested`, in which an award that
 nobody was put forward for has no places. Awards that need no nomination, or have no number, are
 exempt. If no nomination was entered, an award lapses only once a unit with a place for it has taken
 a lower one. Eligibility, the award register, findings and nomination sheets use the full quotas.
@@ -32,16 +34,22 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, Histories
-from ledger.projections.card_score import NO_SCORE, Score, score_in
+from ledger.projections.card_score import NO_SCORE, Score, score_from_row
 from ledger.projections.eligibility import (
     SEASON_ITSELF,
     KnownFacts,
-    case,
+    build_unit_case,
     facts_by_unit,
-    known_of,
+    known_facts_from_row,
 )
-from ledger.projections.projection import in_memory
-from ledger.projections.rosters import MemberPlace, bearing_on, moved_on, places, rosters
+from ledger.projections.projection import rows_in_memory
+from ledger.projections.rosters import (
+    MemberPlace,
+    rosters,
+    season_members,
+    streams_relevant_to,
+    transferred_from,
+)
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.case import Facts
 from ledger.rulebook.placing import (
@@ -56,10 +64,11 @@ from ledger.rulebook.placing import (
 )
 from ledger.rulebook.quota import Places
 from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
-from ledger.rulebook.scale import Summing
+from ledger.rulebook.scale import TotalCalculator
 
 NO_CLUSTER = ""
-OF_A_UNIT = (Scorecard, Award, Conduct, Matters, UnitGrade)
+"""The code of a pseudo-cluster for the units and streams that belong to no cluster."""
+UNIT_AGGREGATES = (Scorecard, Award, Conduct, Matters, UnitGrade)
 """The aggregate types that have one stream per unit and season, and affect its result."""
 
 
@@ -71,7 +80,7 @@ class MemberResult:
     unit: str
     rules: Regulation
     score: Score
-    known: KnownFacts
+    known_facts: KnownFacts
     award: Award
     card_events: Sequence[AnyRecorded]
 
@@ -81,14 +90,14 @@ class MemberResult:
         return Scorecard.folded(Scorecard.stream_id(self.season, self.unit), self.card_events)
 
     @property
-    def scored(self) -> AnyRecorded | None:
+    def score_event(self) -> AnyRecorded | None:
         """The scorecard event that the unit's current score comes from, or None."""
         return next((r for r in self.card_events if r.position == self.score.position), None)
 
     @cached_property
     def facts(self) -> Facts:
         """The unit's eligibility facts."""
-        return case(self.known).facts
+        return build_unit_case(self.known_facts).facts
 
     @cached_property
     def entrant(self) -> Entrant:
@@ -104,7 +113,7 @@ class MemberResult:
         ]
         file = max(files, key=lambda dossier: dossier.position, default=None)
         facts = self.facts._replace(
-            holds=tuple(filter(award.granted, award.decisions)),
+            holds=tuple(filter(award.is_granted, award.decisions)),
             lacks=tuple(
                 code
                 for code, decision in award.decisions.items()
@@ -116,7 +125,7 @@ class MemberResult:
         criteria = self._tie_points()
         return Entrant(self.unit, facts, women, people, ranks_by=ranks_by, criteria=criteria)
 
-    def is_up_for(self, level: str) -> bool:
+    def is_candidate_for(self, level: str) -> bool:
         """Return whether the unit has been a candidate for the award `level`.
 
         It has if it was nominated for that award, downgraded to it, proposed for it or decided on.
@@ -130,7 +139,9 @@ class MemberResult:
         That is, a recorded verdict treated the unit as downgraded from this award, although the
         unit was never a candidate for it.
         """
-        return not self.is_up_for(level) and level in map(self.award.judged_from, self.award.levels)
+        return not self.is_candidate_for(level) and level in map(
+            self.award.evaluated_level, self.award.levels
+        )
 
     def _tie_points(self) -> dict[str, Decimal]:
         """Return the unit's points on each tie-breaking criterion that its scorecard has.
@@ -140,15 +151,23 @@ class MemberResult:
         """
         if not self.rules.tie_criteria or self.score.layer is None:
             return {}
-        figures, points = self.card.counted_points(Layer(self.score.layer)), {}
-        for code in self.rules.tie_criteria:
-            if lines := {c: p for c, p in figures.items() if f"{c}.".startswith(f"{code}.")}:
-                limits = Summing(self.card.scale, rests=self.card.summing.rests).tally(lines).limits
-                caps = (c for c in limits if c.group and f"{c.group}.".startswith(f"{code}."))
-                points[code] = sum(
-                    [*lines.values(), *(c.after - c.before for c in caps)], Decimal(0)
-                )
-        return points
+        all_points = self.card.counted_points(Layer(self.score.layer))
+        totals = {}
+        for group in self.rules.tie_criteria:
+            points = {code: value for code, value in all_points.items() if _is_within(code, group)}
+            if not points:
+                continue
+            calculator = TotalCalculator(self.card.scale, rests=self.card.summing.rests)
+            limits = calculator.tally(points).limits
+            caps = (limit for limit in limits if limit.group and _is_within(limit.group, group))
+            corrections = (cap.after - cap.before for cap in caps)
+            totals[group] = sum([*points.values(), *corrections], Decimal(0))
+        return totals
+
+
+def _is_within(criterion: str, group: str) -> bool:
+    """Return whether a criterion is the group itself or lies below it, as II.1 lies below II."""
+    return f"{criterion}.".startswith(f"{group}.")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -164,12 +183,12 @@ class ClusterResult:
     members: Sequence[MemberPlace]
     units: Mapping[str, MemberResult]
     ceilings: Mapping[str, int] = field(default_factory=dict)
-    """The maximum number of slots to fill for each award; see `as_asked`."""
-    moved_on: frozenset[str] = frozenset()
+    """The maximum number of slots to fill for each award; see `as_requested`."""
+    transferred_units: frozenset[str] = frozenset()
     """The members that left for another cluster."""
 
     @cached_property
-    def staying(self) -> Sequence[MemberResult]:
+    def current_members(self) -> Sequence[MemberResult]:
         """The members that have not left."""
         return [self.units[unit] for unit, left_on in self.members if left_on is None]
 
@@ -179,9 +198,13 @@ class ClusterResult:
         return dict(self.members)
 
     @cached_property
-    def counted(self) -> Mapping[str, MemberResult]:
+    def members_using_slots(self) -> Mapping[str, MemberResult]:
         """The members whose awards use this cluster's slots: all that did not move to another."""
-        return {unit: member for unit, member in self.units.items() if unit not in self.moved_on}
+        return {
+            unit: member
+            for unit, member in self.units.items()
+            if unit not in self.transferred_units
+        }
 
     @cached_property
     def ladder(self) -> dict[str, AwardRule | GradeRule]:
@@ -191,9 +214,9 @@ class ClusterResult:
 
     @cached_property
     def highest_decided(self) -> Mapping[str, str | None]:
-        """The highest rung of the ladder that each counted member was granted; None for none."""
+        """The highest rung of the ladder granted to each of `members_using_slots`, or None."""
         rungs = {}
-        for unit, member in self.counted.items():
+        for unit, member in self.members_using_slots.items():
             facts = member.entrant.facts
             decisions = facts.holds if self.rules.awards else (facts.grade,)
             rungs[unit] = next((code for code in self.ladder if code in decisions), None)
@@ -219,12 +242,12 @@ class ClusterResult:
         return has_places(self.rules, self.quotas)
 
     @cached_property
-    def is_placed(self) -> bool:
+    def needs_placing(self) -> bool:
         """Whether a unit's awards or grade may depend on others, so callers need `placing`."""
         return self.has_places or depends_on_cluster(self.rules)
 
     @cached_property
-    def numbered(self) -> frozenset[str]:
+    def limited_awards(self) -> frozenset[str]:
         """The awards whose number of slots is set by the quota document or the regulation.
 
         This can include the certificate of merit (Giấy khen).
@@ -243,9 +266,13 @@ class ClusterResult:
         A unit that holds such an award is left out if it also holds a quota-limited award from an
         authority above the organising office, because it keeps that slot.
         """
-        aside = {a.code for a in self.rules.awards if a.beside or a.granted_by == "DISTRICT"}
-        higher_awards = self.numbered - aside
-        holds = {member.unit: {*member.entrant.facts.holds} for member in self.staying}
+        titles_and_local_awards = {
+            award.code
+            for award in self.rules.awards
+            if award.beside or award.granted_by == "DISTRICT"  # the organising office
+        }
+        higher_awards = self.limited_awards - titles_and_local_awards
+        holds = {member.unit: {*member.entrant.facts.holds} for member in self.current_members}
 
         def is_candidate(unit: str, code: str) -> bool:
             if code not in self._aims[unit]:
@@ -260,10 +287,14 @@ class ClusterResult:
 
     @cached_property
     def _aims(self) -> Mapping[str, frozenset[str]]:
-        return {member.unit: member.award.aims(self.rules.titles) for member in self.staying}
+        """The ranked awards that each current member holds or is still a candidate for."""
+        return {
+            member.unit: member.award.contended_levels(self.rules.titles)
+            for member in self.current_members
+        }
 
     @cached_property
-    def room_for_all(self) -> Mapping[str, int]:
+    def stand_in_quotas(self) -> Mapping[str, int]:
         """Stand-in quotas, of one slot per member, for the awards whose quota is not set yet.
 
         They let the allocation continue to the lower awards.
@@ -277,16 +308,16 @@ class ClusterResult:
     @cached_property
     def open_placing(self) -> Placing:
         """The allocation of awards, assuming that each unset quota has room for every member."""
-        return self.placing_with({}, self.room_for_all) if self.room_for_all else self.placing
+        return self.placing_with({}, self.stand_in_quotas) if self.stand_in_quotas else self.placing
 
     @cached_property
     def has_nominations(self) -> bool:
         """Whether a nomination of any current member is recorded, even one that has ended."""
-        awards = (member.award for member in self.staying)
+        awards = (member.award for member in self.current_members)
         return any(award.nominated or award.titles or award.ended for award in awards)
 
     @property
-    def as_asked(self) -> ClusterResult:
+    def as_requested(self) -> ClusterResult:
         """This result with no slots filled for the awards that nobody requested.
 
         A quota is a maximum, and need not be used.
@@ -295,41 +326,67 @@ class ClusterResult:
 
     @cached_property
     def _without_unrequested(self) -> ClusterResult | None:
-        if self.ceilings or not (self.has_nominations or any(self._aims.values())):
+        """A copy in which unrequested awards have no slots; None if that would change nothing."""
+        if self.ceilings:  # this is such a copy already
             return None
-        limited_awards = (
+        has_requests = self.has_nominations or any(self._aims.values())
+        if not has_requests:
+            return None
+        awards_needing_nomination = (
             award
             for award in self.rules.awards
-            if award.code in self.numbered and "NOMINATED" in award.before
+            if award.code in self.limited_awards and "NOMINATED" in award.before
         )
-        ceilings = {award.code: 0 for award in limited_awards if self._is_unasked(award)}
+        ceilings = {award.code: 0 for award in awards_needing_nomination if self._is_unasked(award)}
         return replace(self, ceilings=ceilings) if ceilings else None
 
     def _is_unasked(self, award: AwardRule) -> bool:
         """Return whether the events show that nobody requested an award."""
-        code, aims = award.code, self._aims
-        requested_levels = {
-            level for member in self.staying for level in (*aims[member.unit], *member.award.ended)
-        }
-        if code in requested_levels or any(member.is_up_for(code) for member in self.staying):
+        if self._was_ever_sought(award.code):
             return False
-        placing = self.placing
-        lowered_units = (unit for unit, higher in placing.lowered.items() if higher == code)
-        due = (*placing.awards[code].inside, *placing.awards[code].contending)
-        if not due and any(placing.grounds[u].at_best(code)[1] in aims[u] for u in lowered_units):
+        slots = self.placing.awards[award.code]
+        entitled_units = (*slots.inside, *slots.contending)  # they have a slot, or tie for one
+        if not entitled_units and self._is_sought_by_downgrade(award.code):
             return False
         if self.has_nominations:
             return True
-        # Another grantor's decision may still come, unless the unit took a place further down.
-        lower = () if award.beside else self.rules.awards[self.rules.rank[code] + 1 :]
-        instead = (a.code for a in lower if not (a.beside or a.may_precede(award)))
-        lower_with_slots = {other for other in instead if placing.awards[other].number}
-        return any(aims[unit] & lower_with_slots for unit in due)
+        # No nominations were entered. A decision on this award may still come from its grantor,
+        # unless an entitled unit has taken a slot of a lower award instead.
+        alternatives = self._lower_alternatives(award)
+        return any(self._aims[unit] & alternatives for unit in entitled_units)
+
+    def _was_ever_sought(self, level: str) -> bool:
+        """Return whether a current member holds an award, or is or was a candidate for it."""
+        members = self.current_members
+        sought_levels = {
+            code for member in members for code in (*self._aims[member.unit], *member.award.ended)
+        }
+        return level in sought_levels or any(member.is_candidate_for(level) for member in members)
+
+    def _is_sought_by_downgrade(self, level: str) -> bool:
+        """Return whether a unit downgraded from `level` seeks the lower award, and so this one."""
+        for unit, higher_level in self.placing.lowered_from.items():
+            if higher_level == level:
+                _, level_after_downgrade = self.placing.grounds[unit].at_best(level)
+                if level_after_downgrade in self._aims[unit]:
+                    return True
+        return False
+
+    def _lower_alternatives(self, award: AwardRule) -> set[str]:
+        """Return the lower awards with slots that a unit can take only in place of `award`."""
+        if award.beside:
+            return set()
+        lower_awards = self.rules.awards[self.rules.rank[award.code] + 1 :]
+        # Neither a title nor an award that may be granted while `award` is pending replaces it.
+        codes = (
+            lower.code for lower in lower_awards if not (lower.beside or lower.may_precede(award))
+        )
+        return {code for code in codes if self.placing.awards[code].number}
 
     @cached_property
     def is_decided(self) -> bool:
         """Whether a granting authority has decided on an award for any current member."""
-        return any(member.award.decisions for member in self.staying)
+        return any(member.award.decisions for member in self.current_members)
 
     @cached_property
     def went_unverified(self) -> bool:
@@ -337,7 +394,7 @@ class ClusterResult:
 
         Always False under a built-in regulation.
         """
-        stages = (member.score.stage for member in self.staying)
+        stages = (member.score.stage for member in self.current_members)
         return not self.rules.is_shipped and self.is_decided and "VERIFIED" not in stages
 
     @cached_property
@@ -348,7 +405,7 @@ class ClusterResult:
         """
         ballots = [
             (member.unit, recorded.facts)
-            for member in self.staying
+            for member in self.current_members
             for recorded in member.award.past
             if isinstance(recorded.facts, AwardBallotRecorded)
         ]
@@ -376,20 +433,8 @@ class ClusterResult:
         `overrides` replaces the points and facts of some units. `quotas` adds to or overrides the
         cluster's quotas. The unit `loser` comes last in every unresolved tie.
         """
-        orders = {
-            level: order
-            for (cluster, level), order in self.guidance.ties.items()
-            if cluster == self.cluster
-        }
-        # An order of units still holds if their tie moves to another award of the ladder.
-        ladder = [award.code for award in self.rules.awards if not award.beside]
-        overall_order = tuple(dict.fromkeys(u for level in ladder for u in orders.get(level, ())))
-        if any(orders.get(level) == overall_order for level in ladder):
-            orders = dict.fromkeys(ladder, overall_order) | orders
-        for level in self.rules.rank if loser else ():
-            last = dict.fromkeys((*orders.get(level, ()), str(loser)))
-            orders[level] = (*(unit for unit in self.units if unit not in last), *last)
-        entrants = (overrides.get(member.unit) or member.entrant for member in self.staying)
+        orders = self._tie_orders(loser)
+        entrants = (overrides.get(member.unit) or member.entrant for member in self.current_members)
         placing = fill_places(
             [e._replace(votes=self.votes[e.unit]) if e.unit in self.votes else e for e in entrants],
             self.rules,
@@ -401,23 +446,45 @@ class ClusterResult:
         has_room = any(places.unasked for places in placing.awards.values())
         return replace(placing, may_grow=has_room and not self.is_decided)
 
-    def within(self, level: str, number: int | None, without: Container[str] = ()) -> Places:
+    def _tie_orders(self, loser: str | None) -> dict[str, tuple[str, ...]]:
+        """Return the order of units that breaks ties, by award, with `loser` last if unlisted."""
+        orders = {
+            level: order
+            for (cluster, level), order in self.guidance.ties.items()
+            if cluster == self.cluster
+        }
+        # An order of units still holds if their tie moves to another award of the ladder.
+        ladder = [award.code for award in self.rules.awards if not award.beside]
+        overall_order = tuple(dict.fromkeys(u for level in ladder for u in orders.get(level, ())))
+        if any(orders.get(level) == overall_order for level in ladder):
+            orders = dict.fromkeys(ladder, overall_order) | orders
+        if loser:
+            for level in self.rules.rank:
+                listed_units = dict.fromkeys((*orders.get(level, ()), loser))
+                other_units = (unit for unit in self.units if unit not in listed_units)
+                orders[level] = (*other_units, *listed_units)
+        return orders
+
+    def places_for_award(
+        self, level: str, number: int | None, without: Container[str] = ()
+    ) -> Places:
         """Return which candidates for the award `level` fit into `number` slots.
 
         Units in `without` are excluded. The share of women, a tie-breaker, comes from each unit's
         dossier for that award.
         """
         entrants = []
-        for member in self.staying:
+        for member in self.current_members:
             if member.award.stages(level) and member.unit not in without:
-                file, votes = member.award.procedure.of(level).file, self.votes.get(member.unit, {})
+                file = member.award.procedure.steps_for(level).file
+                votes = self.votes.get(member.unit, {})
                 women, people = (file.women, file.people) if file else (None, None)
                 entrants.append(member.entrant._replace(women=women, people=people, votes=votes))
         order = self.guidance.ties.get((self.cluster, level), ())
         return places_among(entrants, level, number, order, self.rules)
 
 
-def result_of(
+def result_from_histories(
     season: str,
     cluster: str,
     members: Sequence[MemberPlace],
@@ -430,16 +497,20 @@ def result_of(
 
     `cards` holds the scorecard projections that the caller has already folded, by stream id.
     """
-    facts, units = facts_by_unit(histories, season), {}
+    facts = facts_by_unit(histories, season)
+    units = {}
     for unit, _ in members:
         card = Scorecard.stream_id(season, unit)
         award = Award.stream_id(season, unit)
         events = histories.get(card, ())
-        rows = cards[card].rows if cards and card in cards else in_memory(CardDraft, card, events)
+        rows = (
+            cards[card].rows if cards and card in cards else rows_in_memory(CardDraft, card, events)
+        )
         row = rows[SCORE.name].get((season, unit))
         units[unit] = MemberResult(
-            season=season, unit=unit, rules=rules, score=score_in(row) if row else NO_SCORE,
-            known=known_of(row, [*facts[SEASON_ITSELF], *facts[unit]]), card_events=events,
+            season=season, unit=unit, rules=rules, score=score_from_row(row) if row else NO_SCORE,
+            known_facts=known_facts_from_row(row, [*facts[SEASON_ITSELF], *facts[unit]]),
+            card_events=events,
             award=Award.folded(award, histories.get(award, ())),
         )  # fmt: skip
     guidance_stream = Guidance.stream_id(season)
@@ -459,14 +530,14 @@ def cluster_result(
     """
     if rules is None:
         year = reckoning.state(Season, season, undated=True)
-        rules = reckoning.regulations.of(year, reckoning.valid_on or date.max)
+        rules = reckoning.regulations.for_season(year, reckoning.valid_on or date.max)
     return _result(reckoning, season, cluster, rules.id)
 
 
-def result_around(
+def result_of_units_cluster(
     reckoning: Reckoning, season: str, unit: str, rules: Regulation
 ) -> ClusterResult | None:
-    """Return the result of the cluster that a unit currently belongs to; None if there is none."""
+    """Return the result of the unit's cluster as of `reckoning`; None if it is in none."""
     homes = (
         cluster
         for cluster, roster in rosters(reckoning, season, reckoning.valid_on).items()
@@ -478,18 +549,21 @@ def result_around(
 @reckoned
 def _result(reckoning: Reckoning, season: str, cluster: str, regulation: str) -> ClusterResult:
     year = reckoning.state(Season, season, undated=True)
-    members = places(reckoning.state(Cluster, cluster, undated=True), year, reckoning.valid_on)
+    members = season_members(
+        reckoning.state(Cluster, cluster, undated=True), year, reckoning.valid_on
+    )
     result = result_among(
         reckoning, season, cluster, members, reckoning.regulations.by_id(regulation)
     )
     if not any(member.left_on for member in members):
         return result  # so that it does not depend on the other clusters
     return replace(
-        result, moved_on=moved_on(rosters(reckoning, season, reckoning.valid_on), cluster)
+        result,
+        transferred_units=transferred_from(rosters(reckoning, season, reckoning.valid_on), cluster),
     )
 
 
-def own_results(
+def member_results(
     reckoning: Reckoning, season: str, units: Iterable[str], rules: Regulation
 ) -> Mapping[str, MemberResult]:
     """Return each unit's own score, eligibility facts and award state, regardless of cluster."""
@@ -508,12 +582,12 @@ def result_among(
 
     Pass `NO_CLUSTER` to compare arbitrary units.
     """
-    return result_of(
-        season, cluster, members, rules, histories_of(reckoning, season, cluster, members)
+    return result_from_histories(
+        season, cluster, members, rules, cluster_histories(reckoning, season, cluster, members)
     )
 
 
-def histories_of(
+def cluster_histories(
     reckoning: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace]
 ) -> Histories:
     """Load the events needed to compute the result of these cluster members, by stream id."""
@@ -523,7 +597,11 @@ def histories_of(
         [
             Season.stream_id(season),
             Guidance.stream_id(season),
-            *(kind.stream_id(season, unit) for unit, _ in members for kind in OF_A_UNIT),
-            *(bearing_on(reckoning, cluster, ratings) if cluster else reckoning.streams(ratings)),
+            *(kind.stream_id(season, unit) for unit, _ in members for kind in UNIT_AGGREGATES),
+            *(
+                streams_relevant_to(reckoning, cluster, ratings)
+                if cluster
+                else reckoning.streams(ratings)
+            ),
         ]
     )

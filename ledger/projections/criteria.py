@@ -10,7 +10,7 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.directory import Contents, StateDraft, nothing_of
+from ledger.projections.directory import Contents, StateDraft, tombstone_for
 from ledger.projections.projection import Projection, RowBuilder, Table
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
@@ -60,7 +60,7 @@ class CriterionDraft(StateDraft[CriteriaSet]):
 
     kind = CriteriaSet
     tables: ClassVar[tuple[Table, ...]] = (CRITERION,)
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(CRITERION)
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = tombstone_for(CRITERION)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return a row for each criterion and heading in every version of the criteria set."""
@@ -82,11 +82,11 @@ class CardCriteriaDraft(RowBuilder):
 
     tables: ClassVar[tuple[Table, ...]] = (CARD_CRITERIA,)
 
-    def on_self_score(self, recorded: AnyRecorded, e: SelfScoreSubmitted) -> None:
+    def on_self_score(self, recorded: AnyRecorded, submission: SelfScoreSubmitted) -> None:
         """Store a self-score's criteria set version, and the criteria that do not apply."""
-        full_marks = " ".join(line.criterion for line in e.lines if line.full_marks)
+        full_marks = " ".join(line.criterion for line in submission.lines if line.full_marks)
         rows, key = self.rows[CARD_CRITERIA.name], (self.path[1], self.path[2])
-        row = [_set_of(e.criteria), e.criteria_version, f" {full_marks} "]
+        row = [_set_of(submission.criteria), submission.criteria_version, f" {full_marks} "]
         # A new position here makes the feeds redeliver all of the scorecard's earlier changes.
         if rows.get(key, [])[:-1] != row:
             rows[key] = [*row, recorded.position]
@@ -109,8 +109,12 @@ def with_group(reckoning: Reckoning, card: Scorecard, code: str | None) -> Score
         return card
     [history] = reckoning.histories([card.criteria], undated=True).values()
     table = CriteriaSet.folded(card.criteria, history)
-    below = table.below(code, card.criteria_version) if card.criteria_version in table.sets else ()
-    return card.knowing(code, tuple(c for c in card.leaves if c in below or code == TOTAL_LINE))
+    below = (
+        table.codes_below(code, card.criteria_version)
+        if card.criteria_version in table.sets
+        else ()
+    )
+    return card.with_group(code, tuple(c for c in card.leaves if c in below or code == TOTAL_LINE))
 
 
 def line_of(card: Scorecard, code: str) -> str:

@@ -12,9 +12,9 @@ from ledger.aggregates.council import Council
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.kernel.events import AnyRecorded, State
-from ledger.kernel.values import fold_marks
+from ledger.kernel.values import fold_accents
 from ledger.projections.projection import Key, Projection, RowBuilder, Table
-from ledger.rulebook.binding import Names
+from ledger.rulebook.binding import NameHistory
 
 Contents = Mapping[Key, tuple[Any, ...]]
 
@@ -90,12 +90,12 @@ NAME = Table(
 """Every name that a unit, body or cluster has had, with its start date. Their codes never clash."""
 
 
-def nothing_of(table: Table) -> Mapping[str, tuple[Any, ...]]:
-    """Return a table's tombstone for `StateDraft.blank`: None for each data column."""
+def tombstone_for(table: Table) -> Mapping[str, tuple[Any, ...]]:
+    """Return a table's tombstone for `StateDraft.tombstones`: None for each data column."""
     return {table.name: (None,) * (len(table.columns) - table.key - 1)}
 
 
-def borne(code: str, names: Names) -> Contents:
+def name_history_rows(code: str, names: NameHistory) -> Contents:
     """Return the `name` table's rows for a unit, body or cluster: one per name it has had."""
     return {(code, since): (name,) for since, name in names.rows}
 
@@ -107,7 +107,7 @@ class StateDraft[S: State](RowBuilder):
     """
 
     kind: type[S]
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {}
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = {}
     """For each table, the tombstone content that replaces a row which no longer exists.
 
     Feed consumers read rows by position, and would not notice a deletion. In tables without a
@@ -124,7 +124,7 @@ class StateDraft[S: State](RowBuilder):
         self.state = self.state.after(recorded)
         for table, contents in self.contents(recorded).items():
             rows = self.rows[table]
-            tombstones = {key: self.blank.get(table) for key in rows if key not in contents}
+            tombstones = {key: self.tombstones.get(table) for key in rows if key not in contents}
             for key, content in (*contents.items(), *tombstones.items()):
                 if content is None:
                     del rows[key]
@@ -133,15 +133,15 @@ class StateDraft[S: State](RowBuilder):
                 if row is None or tuple(row[:-1]) != content:
                     rows[key] = [*content, recorded.position]
 
-    def succeed(self, before: RowBuilder, position: int) -> None:
+    def take_over_from(self, before: RowBuilder, position: int) -> None:
         """Take over from the builder `before` after an event was voided at `position`.
 
         Rows that have disappeared become tombstones, in tables that define one.
         """
-        for name, blank in self.blank.items():
+        for name, blank in self.tombstones.items():
             for key in before.rows[name]:
                 self.rows[name].setdefault(key, [*blank, position])
-        super().succeed(before, position)
+        super().take_over_from(before, position)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return all rows for the current state, by table and key, without the position column."""
@@ -153,7 +153,7 @@ class SeasonDraft(StateDraft[Season]):
 
     kind = Season
     tables: ClassVar[tuple[Table, ...]] = (SEASON,)
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(SEASON)
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = tombstone_for(SEASON)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return the season's row, which names the regulation in force on its last day."""
@@ -193,7 +193,7 @@ class ClusterDraft(StateDraft[Cluster]):
 
     kind = Cluster
     tables: ClassVar[tuple[Table, ...]] = (CLUSTER, MEMBER, NAME)
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(MEMBER)
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = tombstone_for(MEMBER)
 
     def __init__(self, stream: str) -> None:
         """Begin without members."""
@@ -206,19 +206,17 @@ class ClusterDraft(StateDraft[Cluster]):
         code = self.path[1]
         if isinstance(recorded.facts, MemberAdmitted):
             self.admitted.append(recorded.position)
-        members: Contents = {
-            (code, member.what, position): (period.from_day, period.to_day)
-            if period
-            else (None, None)
-            for member, position in zip(cluster.members, self.admitted, strict=True)
-            for period in (cluster.as_far_as_it_stood(member),)
-        }
+        members: dict[Key, tuple[date | None, date | None]] = {}
+        for member, position in zip(cluster.members, self.admitted, strict=True):
+            period = cluster.truncated_at_dissolution(member)
+            days = (period.from_day, period.to_day) if period else (None, None)
+            members[code, member.what, position] = days
         return {
             "cluster": {
                 (code,): (cluster.names.last, cluster.kind, cluster.council, cluster.to_day)
             },
             "member": members,
-            "name": borne(code, cluster.names),
+            "name": name_history_rows(code, cluster.names),
         }
 
 
@@ -234,8 +232,8 @@ class UnitDraft(StateDraft[Unit]):
         name = self.state.names.last
         code = self.path[1]
         return {
-            "unit": {(code,): (name, fold_marks(name), self.state.to_day)},
-            "name": borne(code, self.state.names),
+            "unit": {(code,): (name, fold_accents(name), self.state.to_day)},
+            "name": name_history_rows(code, self.state.names),
         }
 
 
@@ -252,7 +250,7 @@ class BodyDraft(StateDraft[Body]):
         code = self.path[1]
         return {
             "body": {(code,): (body.names.last, body.kind.value if body.kind else "", body.to_day)},
-            "name": borne(code, body.names),
+            "name": name_history_rows(code, body.names),
         }
 
 
@@ -288,13 +286,13 @@ def memberships(connection: Connection[Any], unit: str) -> list[Membership]:
     return [Membership(*row) for row in rows]
 
 
-def belongs_to(periods: Sequence[Membership], on: date, season: Season | None) -> str | None:
+def cluster_on_day(periods: Sequence[Membership], on: date, season: Season | None) -> str | None:
     """Return the code of the cluster that a unit belongs to on a date, or None.
 
     `periods` holds the unit's memberships, earliest first. With a season, the date is clamped to
     the season, and if no membership covers it, the last membership in that season is used.
     """
-    day = on if season is None else season.within(on)
+    day = on if season is None else season.clamp_date(on)
     if now := [m for m in periods if _covers(m, day, day)]:
         return now[-1].cluster
     if season is None or season.starts_on is None or season.ends_on is None:
@@ -313,7 +311,7 @@ _NAMES = (
     " union all select body, null, name from reading.body"
     " union all select council, null, name from reading.council"
 )
-_BORNE = "select code, from_day, name from reading.name"
+_NAME_HISTORY = "select code, from_day, name from reading.name"
 
 
 def names(connection: Connection[Any]) -> dict[str, str]:
@@ -321,16 +319,18 @@ def names(connection: Connection[Any]) -> dict[str, str]:
     return {code: name for code, _, name in connection.execute(_NAMES)}
 
 
-def all_names(connection: Connection[Any]) -> tuple[dict[str, str], dict[str, Names]]:
+def all_names(connection: Connection[Any]) -> tuple[dict[str, str], dict[str, NameHistory]]:
     """Return (current names, name histories), both keyed by code, using one query.
 
     Both cover units, clusters and organisations. Councils have only a current name.
     """
     now: dict[str, str] = {}
-    borne: dict[str, Names] = {}
-    for code, since, name in connection.execute(f"{_NAMES} union all {_BORNE} order by 1, 2"):
+    borne: dict[str, NameHistory] = {}
+    for code, since, name in connection.execute(
+        f"{_NAMES} union all {_NAME_HISTORY} order by 1, 2"
+    ):
         if since is None:
             now[code] = name
         else:
-            borne[code] = borne.get(code, Names()).borne(name, since)
+            borne[code] = borne.get(code, NameHistory()).with_name(name, since)
     return now, borne

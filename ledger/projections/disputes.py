@@ -1,4 +1,8 @@
-"""Read model of disagreements and their stages."""
+"""Read model with one row for each dispute (a disagreement in a cluster): its stage and dates.
+
+A dispute is raised, then settled or escalated to the council, whose decision is notified. Reopening
+it starts a new round. `figure` is the disputed points, and `claimed` those that the unit asks for.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -15,7 +19,7 @@ from ledger.aggregates.dispute import (
     Dispute,
 )
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.directory import Contents, StateDraft, nothing_of
+from ledger.projections.directory import Contents, StateDraft, tombstone_for
 from ledger.projections.projection import Projection, Table
 
 DISPUTE = Table(
@@ -41,15 +45,16 @@ DISPUTE = Table(
         ("settled_by", "text"),
         ("position", "int8"),
     ),
-    key=2,
+    key=2,  # the first two columns are the primary key
 )
-_DAYS: dict[type, int] = {
-    DisagreementRaised: 0,
-    DisagreementSettled: 1,
-    DisagreementEscalated: 2,
-    CouncilDecisionIssued: 3,
-    CouncilDecisionNotified: 4,
-}
+_DATED_EVENTS = (
+    DisagreementRaised,
+    DisagreementSettled,
+    DisagreementEscalated,
+    CouncilDecisionIssued,
+    CouncilDecisionNotified,
+)
+"""The events whose dates fill the columns from `raised_on` to `notified_on`, in that order."""
 
 
 class DisputeDraft(StateDraft[Dispute]):
@@ -60,12 +65,12 @@ class DisputeDraft(StateDraft[Dispute]):
 
     kind = Dispute
     tables: ClassVar[tuple[Table, ...]] = (DISPUTE,)
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(DISPUTE)
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = tombstone_for(DISPUTE)
 
     def __init__(self, stream: str) -> None:
         """Start without dates."""
         super().__init__(stream)
-        self.days: list[date | None] = [None] * len(_DAYS)
+        self.days: dict[type, date | None] = dict.fromkeys(_DATED_EVENTS)
         self.settled_by: str | None = None
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
@@ -74,20 +79,21 @@ class DisputeDraft(StateDraft[Dispute]):
         if dispute.matter is None:
             return {DISPUTE.name: {}}
         if isinstance(recorded.facts, DisagreementReopened):
-            self.days[1:] = [None] * (len(_DAYS) - 1)
-        if (index := _DAYS.get(type(recorded.facts))) is not None:
-            self.days[index] = recorded.on
+            raised_on = self.days[DisagreementRaised]
+            self.days = {**dict.fromkeys(_DATED_EVENTS), DisagreementRaised: raised_on}
+        if type(recorded.facts) in self.days:
+            self.days[type(recorded.facts)] = recorded.on
         if not dispute.is_decided:
-            self.days[_DAYS[CouncilDecisionIssued] :] = None, None
+            self.days[CouncilDecisionIssued] = self.days[CouncilDecisionNotified] = None
         if isinstance(recorded.facts, DisagreementSentBack):
-            self.days[_DAYS[DisagreementEscalated]] = None
+            self.days[DisagreementEscalated] = None
         if isinstance(recorded.facts, DisagreementSettled):
             self.settled_by = recorded.by.body
         row = (
             dispute.stage.value, dispute.round, dispute.matter.kind, dispute.matter.raised_by,
             dispute.matter.unit, dispute.matter.criterion, dispute.figure, dispute.claimed,
-            dispute.escalated_by_role, dispute.outcome, *self.days,
-            self.days[1] and self.settled_by,
+            dispute.escalated_by_role, dispute.outcome, *self.days.values(),
+            self.settled_by if self.days[DisagreementSettled] else None,
         )  # fmt: skip
         return {DISPUTE.name: {(self.path[1], self.path[2]): row}}
 

@@ -21,24 +21,24 @@ from ledger.aggregates.conduct import (
     DisciplineRecorded,
     InspectionOpened,
     ShortcomingFound,
-    counting,
+    cases_in_force,
 )
 from ledger.aggregates.grade import UnitGrade, grade_stream
 from ledger.aggregates.matter import MatterOpened, Matters
 from ledger.aggregates.party_rating import PartyRating, Status
 from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT, TAKES
+from ledger.aggregates.scorecard.stages import OPEN_FOR_UNIT, RECOMPUTABLE_STAGES
 from ledger.aggregates.season import Season
 from ledger.journal.checking.deletions import DELETION_MARK
 from ledger.journal.event_rows import BEGINNING
 from ledger.journal.journal import Cut, Journal
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.terms import Layer
+from ledger.projections.conflict_marks import WILDCARD
 from ledger.projections.directory import Contents, StateDraft
 from ledger.projections.inversions import day_on_paper
-from ledger.projections.marks import EVERY
-from ledger.projections.past import NOW, Stood
-from ledger.projections.projection import Projection, RowBuilder, Table, in_memory, kind_of
+from ledger.projections.past import LIVE_TABLES, TableSnapshot
+from ledger.projections.projection import Projection, RowBuilder, Table, kind_of, rows_in_memory
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.rulebook.case import (
     Confirmation,
@@ -69,11 +69,11 @@ SEASON_ITSELF = ""
 """The placeholder unit code for a season's own facts, which apply to all its units."""
 
 
-NOTHING_SAID = "{}"
+NO_FACTS_JSON = "{}"
 """The content of a stream's row for a unit that it no longer concerns."""
 
 
-class InForce(NamedTuple):
+class RegulationInForce(NamedTuple):
     """A regulation and the day from which it is in force."""
 
     since: date
@@ -141,18 +141,18 @@ class StreamFacts(Struct, frozen=True, omit_defaults=True):
     periods: tuple[FactPeriod, ...] = ()
     grade: str | None = None
     graded_at: tuple[int, ...] = ()
-    adopted: tuple[InForce, ...] | None = None
+    adopted: tuple[RegulationInForce, ...] | None = None
     days: tuple[date, date] | None = None
 
 
 _NOTHING = StreamFacts()
 _NO_CONDUCT = ConductGrounds()
-said_in = lru_cache(maxsize=4_096)(json.Decoder(StreamFacts).decode)
+decode_stream_facts = lru_cache(maxsize=4_096)(json.Decoder(StreamFacts).decode)
 """Decode a row's JSON. Caching is safe because it holds no data that may have to be erased."""
 
 
 class _FactDraft[S: State](StateDraft[S]):
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NOTHING_SAID,)}
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = {FACT.name: (NO_FACTS_JSON,)}
     tables: ClassVar[tuple[Table, ...]] = (FACT,)
 
     def __init__(self, stream: str) -> None:
@@ -161,12 +161,14 @@ class _FactDraft[S: State](StateDraft[S]):
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         self._events[recorded.position] = recorded
-        season, unit_facts = self.path[1], self.said().items()
-        return {
-            FACT.name: {(season, u, self.stream): (json.encode(f).decode(),) for u, f in unit_facts}
+        season = self.path[1]  # a stream id is kind/season, then any unit or party organisation
+        rows: Contents = {
+            (season, unit, self.stream): (json.encode(facts).decode(),)
+            for unit, facts in self.unit_facts().items()
         }
+        return {FACT.name: rows}
 
-    def said(self) -> Mapping[str, StreamFacts]:
+    def unit_facts(self) -> Mapping[str, StreamFacts]:
         """Return the eligibility facts in the aggregate's current state, by unit."""
         raise NotImplementedError(type(self).__name__)
 
@@ -175,22 +177,23 @@ class _FactDraft[S: State](StateDraft[S]):
 
         Each item of `grounds` lists the positions of one fact's events.
         """
-        days = {
-            positions[0]: [d for p in positions for d in _days(self._events[p]) if d]
-            for positions in grounds
-        }
+        days_by_fact = {}
+        for positions in grounds:
+            days = (day for position in positions for day in _days(self._events[position]))
+            days_by_fact[positions[0]] = [day for day in days if day]
         return tuple(
             FactPeriod(position, min(dates), max(dates))
-            for position, dates in days.items()
+            for position, dates in days_by_fact.items()
             if dates
         )
 
 
 def _days(recorded: AnyRecorded) -> tuple[date | None, ...]:
-    """Return the dates that bound the fact in an event; `date.max` ends one that is still open."""
+    """Return the dates that bound an event's fact; a dated opening runs to `date.max`."""
     match recorded.facts:
         case InspectionOpened(opened_on=day) | MatterOpened(opened_on=day):
-            return (day, date.max) if recorded.dated or day != recorded.on else ()
+            is_stated_by_author = recorded.dated or day != recorded.on
+            return (day, date.max) if is_stated_by_author else ()
         case ShortcomingFound(occurred_on=date() as day):
             return (day,)
         case DisciplineRecorded() as facts if decided_on := day_on_paper(recorded):
@@ -203,7 +206,7 @@ class ConductFacts(_FactDraft[Conduct]):
 
     kind = Conduct
 
-    def said(self) -> Mapping[str, StreamFacts]:
+    def unit_facts(self) -> Mapping[str, StreamFacts]:
         """Return the conduct entries that count for eligibility, with event positions, by unit."""
         conduct = self.state
         if not (conduct.codes or conduct.confirmed):
@@ -217,7 +220,7 @@ class ConductFacts(_FactDraft[Conduct]):
                 else None,
                 entry.positions,
             )
-            for entry in counting(conduct.inspections)
+            for entry in cases_in_force(conduct.inspections)
         )
         disciplines = (
             Discipline(
@@ -226,18 +229,19 @@ class ConductFacts(_FactDraft[Conduct]):
                 entry.positions,
                 entry.post == "CHIEF" if entry.post else None,
             )
-            for entry in counting(conduct.disciplines)
+            for entry in cases_in_force(conduct.disciplines)
         )
-        replacements = counting(conduct.replacements)[-1:]
+        replacements = cases_in_force(conduct.replacements)[-1:]
         grounds = ConductGrounds(
             tuple(
-                Shortcoming(entry.kind, entry.positions) for entry in counting(conduct.shortcomings)
+                Shortcoming(entry.kind, entry.positions)
+                for entry in cases_in_force(conduct.shortcomings)
             ),
             tuple(inspections),
             tuple(disciplines),
             tuple(
                 ProsecutionCase(entry.stage, entry.ended, entry.positions)
-                for entry in counting(conduct.prosecutions)
+                for entry in cases_in_force(conduct.prosecutions)
             ),
             tuple(
                 Confirmation(code, is_so, (position,))
@@ -245,18 +249,16 @@ class ConductFacts(_FactDraft[Conduct]):
             ),
             next((ReplacementFact(entry.level, entry.positions) for entry in replacements), None),
         )
-        effective = (
-            *counting(conduct.shortcomings),
-            *counting(conduct.disciplines),
+        prosecutions = cases_in_force(conduct.prosecutions)
+        bearing_on_awards = (
+            *cases_in_force(conduct.shortcomings),
+            *cases_in_force(conduct.disciplines),
             *replacements,
-            *(
-                entry
-                for entry in counting(conduct.prosecutions)
-                if entry.ended in {None, "CONVICTED"}
-            ),
-            *(entry for entry in counting(conduct.inspections) if entry.may_be_excepted),
+            *(entry for entry in prosecutions if entry.ended in {None, "CONVICTED"}),
+            # `may_be_excepted`: the inspection defers an award, and has no approved exception.
+            *(entry for entry in cases_in_force(conduct.inspections) if entry.may_be_excepted),
         )
-        periods = self.periods(entry.positions for entry in effective)
+        periods = self.periods(entry.positions for entry in bearing_on_awards)
         return {conduct.unit: StreamFacts(conduct=grounds, periods=periods)}
 
 
@@ -265,7 +267,7 @@ class MatterFacts(_FactDraft[Matters]):
 
     kind = Matters
 
-    def said(self) -> Mapping[str, StreamFacts]:
+    def unit_facts(self) -> Mapping[str, StreamFacts]:
         """Return the open and concluded verification matters, with event positions, by unit."""
         matters = tuple(
             VerifiedMatter(matter.kind, matter.violation, matter.positions)
@@ -280,7 +282,7 @@ class GradeFacts(_FactDraft[UnitGrade]):
 
     kind = UnitGrade
 
-    def said(self) -> Mapping[str, StreamFacts]:
+    def unit_facts(self) -> Mapping[str, StreamFacts]:
         """Return the decided grade and the decision's position, by unit; empty if undecided."""
         decision, position = self.state.decided, self.state.position
         return (
@@ -295,19 +297,19 @@ class RatingFacts(_FactDraft[PartyRating]):
 
     kind = PartyRating
 
-    def said(self) -> Mapping[str, StreamFacts]:
+    def unit_facts(self) -> Mapping[str, StreamFacts]:
         """Return the party organisation's current rating for each unit that it covers."""
         if (rating := self.state.rating) is None:
             return {}
         fact = RatingFact(
-            self.path[2],
-            rating.level,
-            rating.status,
-            rating.as_of,
-            rating.evaluator,
-            None,
-            rating.positions,
-            rating.order,
+            organisation=self.path[2],
+            level=rating.level,
+            status=rating.status,
+            as_of=rating.as_of,
+            rated_by=rating.evaluator,
+            certificate=None,
+            positions=rating.positions,
+            order=rating.order,
         )
         certificates, periods = self.state.certified, self.periods([rating.positions])
         return {
@@ -321,12 +323,15 @@ class SeasonFacts(_FactDraft[Season]):
 
     kind = Season
 
-    def said(self) -> Mapping[str, StreamFacts]:
+    def unit_facts(self) -> Mapping[str, StreamFacts]:
         """Return the season's dates and its regulations, each with its effective date.
 
         The only key is `SEASON_ITSELF`, because these facts apply to every unit.
         """
-        regulations = tuple(InForce(r.from_day, r.regulation) for r in self.state.regulations)
+        regulations = tuple(
+            RegulationInForce(adoption.from_day, adoption.regulation)
+            for adoption in self.state.regulations
+        )
         first, last = self.state.starts_on, self.state.ends_on
         days = (first, last) if first and last else None
         return {SEASON_ITSELF: StreamFacts(adopted=regulations, days=days)}
@@ -355,63 +360,71 @@ class UnitCase(NamedTuple):
     regulation: str
     position: int
     since: date | None = None
-    previous: InForce | None = None
+    previous: RegulationInForce | None = None
     day: date | None = None
-    lacking: int = 0
+    unscored_count: int = 0
 
 
 class KnownFacts(NamedTuple):
     """The raw eligibility data of a unit: its current points, and the facts from each stream.
 
-    `at` is the position of the last scorecard event that the points depend on, or 0 if there is
-    none. `moved` is the position of the event that last changed them. `facts` holds (JSON,
-    position) pairs. `scale` is the scorecard's maximum total, and `zero` is whether some criterion
-    scored zero, ignoring bonuses and deductions (None if unknown).
+    `layer` is the stage of scoring that gave the points. `points_position` is the position of the
+    last scorecard event that they depend on, or 0 if there is none, and `changed_at` that of the
+    event that last changed them. `facts` holds (JSON, position) pairs. `scale` is the scorecard's
+    maximum total, and `has_zero` is whether some criterion scored zero, ignoring bonuses and
+    deductions (None if unknown).
     """
 
     points: Decimal | None
     layer: Layer | None
-    at: int
-    moved: int
+    points_position: int
+    changed_at: int
     facts: Sequence[tuple[str, int]]
     scale: Decimal | None = None
-    zero: bool | None = False
-    own: Decimal | None = None
+    has_zero: bool | None = False
+    self_total: Decimal | None = None
     """The total of the self-score."""
     marks: Sequence[tuple[str, str]] = ()
     """The streams whose facts about the unit may conflict, each with date ranges as JSON."""
     stage: str | None = None
-    lacking: int = 0
+    unscored_count: int = 0
     """How many criteria still count with their self-score, because they await their scorer."""
 
 
 NOTHING_KNOWN = KnownFacts(None, None, 0, 0, ())
-_OPEN = TAKES | OPEN_FOR_UNIT
+_OPEN_STAGES = RECOMPUTABLE_STAGES | OPEN_FOR_UNIT
 """The stages in which the cluster can still change points, whatever the council has decided."""
 
 
-def case(inputs: KnownFacts, on: date | None = None) -> UnitCase:
+def build_unit_case(inputs: KnownFacts, on: date | None = None) -> UnitCase:
     """Combine a unit's recorded facts into the input for an eligibility assessment.
 
     `on` selects the regulation in force on that date. None selects the last one adopted, which
     applies at the season's end. A date before the first regulation selects the first.
     """
     rating: RatingFact | None = None
-    conduct, matters, position = _NO_CONDUCT, _NOTHING.matters, inputs.moved
+    conduct, matters, position = _NO_CONDUCT, _NOTHING.matters, inputs.changed_at
     season = grade_facts = _NOTHING
     for text, moved_at in inputs.facts:
-        stream_facts = said_in(text)
+        stream_facts = decode_stream_facts(text)
         position = max(position, moved_at)
         if stream_facts.rating and (
             rating is None or rating.precedence() < stream_facts.rating.precedence()
         ):
             rating = stream_facts.rating
-        conduct, matters = stream_facts.conduct or conduct, stream_facts.matters or matters
+        conduct = stream_facts.conduct or conduct
+        matters = stream_facts.matters or matters
         if stream_facts.adopted is not None:
             season = stream_facts
         if stream_facts.grade:
             grade_facts = stream_facts
     assessment = rating or conduct.replacement
+    lacks_self_total = inputs.layer is None or (
+        inputs.scale is not None and inputs.self_total is None
+    )
+    points_may_change = (
+        inputs.layer != "COUNCIL" or inputs.stage in _OPEN_STAGES or inputs.unscored_count > 0
+    )
     facts = Facts(
         requested="CITY_MERIT",
         points=inputs.points,
@@ -420,34 +433,44 @@ def case(inputs: KnownFacts, on: date | None = None) -> UnitCase:
         inspections=conduct.inspections,
         disciplines=conduct.disciplines,
         prosecutions=conduct.prosecutions,
-        points_provisional=inputs.layer != "COUNCIL" or inputs.stage in _OPEN or inputs.lacking > 0,
-        points_positions=(inputs.at,) if inputs.at else (),
+        points_provisional=points_may_change,
+        points_positions=(inputs.points_position,) if inputs.points_position else (),
         party_positions=assessment.positions if assessment else (),
         rated_by=rating.rated_by if rating else None,
         matters=matters,
         scale=inputs.scale,
-        zero=inputs.zero,
-        no_self_score=bool(inputs.at)
-        and (inputs.layer is None or (inputs.scale is not None and inputs.own is None)),
+        zero=inputs.has_zero,
+        no_self_score=bool(inputs.points_position) and lacks_self_total,
         confirmed=conduct.confirmed,
         must_confirm=True,
         grade=grade_facts.grade,
         grade_positions=grade_facts.graded_at,
     )
-    regulations = season.adopted or ()
-    in_effect = regulations if on is None else [a for a in regulations if a.since <= on]
-    last = max(len(in_effect), min(1, len(regulations)))
-    now, previous = (regulations[i] if i >= 0 else None for i in (last - 1, last - 2))
+    current, previous = _current_and_previous_regulation(season.adopted or (), on)
     return UnitCase(
-        facts,
-        inputs.layer,
-        now.regulation if now else DEFAULT,
-        position,
-        now.since if now else None,
-        previous,
-        _day_of_season(season.days, on),
-        inputs.lacking,
+        facts=facts,
+        layer=inputs.layer,
+        regulation=current.regulation if current else DEFAULT,
+        position=position,
+        since=current.since if current else None,
+        previous=previous,
+        day=_day_of_season(season.days, on),
+        unscored_count=inputs.unscored_count,
     )
+
+
+def _current_and_previous_regulation(
+    adopted: Sequence[RegulationInForce], on: date | None
+) -> tuple[RegulationInForce | None, RegulationInForce | None]:
+    if not adopted:
+        return None, None
+    started_regulations = (
+        adopted if on is None else [entry for entry in adopted if entry.since <= on]
+    )
+    index = max(
+        len(started_regulations) - 1, 0
+    )  # a date before the first regulation selects the first
+    return adopted[index], (adopted[index - 1] if index else None)
 
 
 def _day_of_season(days: tuple[date, date] | None, on: date | None) -> date | None:
@@ -484,16 +507,21 @@ def verdict_for(
     )
 
 
-def streams_about(journal: Journal, season: str, unit: str, cut: Cut | None = None) -> list[str]:
+def eligibility_streams(
+    journal: Journal, season: str, unit: str, cut: Cut | None = None
+) -> list[str]:
     """Return the ids of the streams that can affect a unit's eligibility in a season."""
-    return [*own_streams(season, unit), *journal.streams(PartyRating.stream_prefix(season), cut)]
+    return [
+        *unit_eligibility_streams(season, unit),
+        *journal.streams(PartyRating.stream_prefix(season), cut),
+    ]
 
 
-def own_streams(season: str, unit: str) -> list[str]:
+def unit_eligibility_streams(season: str, unit: str) -> list[str]:
     """Return the ids of the streams that affect a unit's eligibility, except party ratings.
 
     The ids of party rating streams do not name the unit, so they need a lookup: see
-    `streams_about`.
+    `eligibility_streams`.
     """
     return [
         Season.stream_id(season),
@@ -504,7 +532,7 @@ def own_streams(season: str, unit: str) -> list[str]:
     ]
 
 
-def known_in_memory(
+def fold_known_facts(
     histories: Mapping[str, Sequence[AnyRecorded]], season: str, unit: str
 ) -> KnownFacts | None:
     """Compute a unit's eligibility data from event histories, without using the read models.
@@ -518,9 +546,10 @@ def known_in_memory(
     }
     card = Scorecard.stream_id(season, unit)
     facts = facts_by_unit(relevant, season)
-    row = in_memory(CardDraft, card, histories.get(card, ()))[SCORE.name].get((season, unit))
-    inputs = known_of(row, [*facts[SEASON_ITSELF], *facts[unit]])
-    return inputs if inputs.at or any(text != NOTHING_SAID for text, _ in facts[unit]) else None
+    row = rows_in_memory(CardDraft, card, histories.get(card, ()))[SCORE.name].get((season, unit))
+    inputs = known_facts_from_row(row, [*facts[SEASON_ITSELF], *facts[unit]])
+    has_data = inputs.points_position or any(text != NO_FACTS_JSON for text, _ in facts[unit])
+    return inputs if has_data else None
 
 
 def facts_by_unit(
@@ -533,29 +562,29 @@ def facts_by_unit(
     facts = defaultdict(list)
     for stream, history in histories.items():
         if history and (draft := DRAFTS.get(kind_of(stream))):
-            for (row_season, unit, _), (text, position) in in_memory(draft, stream, history)[
-                FACT.name
-            ].items():
+            rows = rows_in_memory(draft, stream, history)[FACT.name]
+            for (row_season, unit, _), (text, position) in rows.items():
                 if row_season == season:
                     facts[unit].append((text, position))
     return facts
 
 
-def known_of(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> KnownFacts:
+def known_facts_from_row(row: Sequence[Any] | None, facts: Sequence[tuple[str, int]]) -> KnownFacts:
     """Combine a unit's row of the `score` table (None if it has none) with its other facts."""
     if not row:
         return NOTHING_KNOWN._replace(facts=facts)
     card = SCORE.by_name(row)
     return KnownFacts(
-        card["figure"], card["layer"], card["rests_on"], card["position"], facts, card["scale"],
-        card["zero"], card["self"], stage=card["stage"], lacking=card["lacking"],
+        points=card["figure"], layer=card["layer"], points_position=card["rests_on"],
+        changed_at=card["position"], facts=facts, scale=card["scale"], has_zero=card["zero"],
+        self_total=card["self"], stage=card["stage"], unscored_count=card["lacking"],
     )  # fmt: skip
 
 
-class Now(NamedTuple):
+class EligibilitySnapshot(NamedTuple):
     """The units' eligibility data from the read models, with the journal head when it was read."""
 
-    known: dict[str, KnownFacts]
+    facts_by_unit: dict[str, KnownFacts]
     position: int
     recorded_at: datetime
     is_disputed: bool = True
@@ -565,8 +594,11 @@ class Now(NamedTuple):
     """False if none of the units has a membership of a cluster that ends."""
 
 
-_NO_CARD = (None, None, 0, 0, None, False, None, None, 0)
-_NOW = (
+# Each row is the journal's head (`h`, with its event `e`) and three checks, followed by `k`: a row
+# of `score` (`s`), `eligibility_fact` (`f`) or `ground_mark` (`m`), padded to the same columns.
+# `{of}` matches the requested units, and `{about}` also the season's own rows. `{at}` is left for
+# `TableSnapshot.render`, which selects the current or the past version of a table.
+_FACTS_QUERY = (
     "select h.position, coalesce(e.recorded_at, {beginning}),"  # noqa: S608
     " exists (select from reading.dispute d where d.season = %(season)s and d.unit {of}),"
     f" (select {DELETION_MARK}),"
@@ -584,86 +616,64 @@ _NOW = (
     ") k on true"
 )
 # PostgreSQL plans the query for one unit once, but a query with a list every time.
-_ONE = _NOW.format(
+_ONE_UNIT_QUERY = _FACTS_QUERY.format(
     beginning=BEGINNING, of="= %(asked)s", about=f"in (%(asked)s, '{SEASON_ITSELF}')"
 )
-_MANY = _NOW.format(
+_MANY_UNITS_QUERY = _FACTS_QUERY.format(
     beginning=BEGINNING,
     of="= any(%(asked)s)",
     about=f"= any(%(asked)s::text[] || '{SEASON_ITSELF}'::text)",
 )
 
 
-def known_now(
-    connection: Connection[Any], season: str, units: Sequence[str], snapshot: Stood = NOW
-) -> Now:
+def load_known_facts(
+    connection: Connection[Any],
+    season: str,
+    units: Sequence[str],
+    snapshot: TableSnapshot = LIVE_TABLES,
+) -> EligibilitySnapshot:
     """Load the units' eligibility data from the read models, omitting units that have none.
 
     A single SQL statement reads the facts and the journal's head, so that they are consistent. Pass
     `snapshot` to read the tables as they were at an earlier point in time.
     """
-    query, unit_param = (_ONE, units[0]) if len(units) == 1 else (_MANY, list(units))
+    query, unit_param = (
+        (_ONE_UNIT_QUERY, units[0]) if len(units) == 1 else (_MANY_UNITS_QUERY, list(units))
+    )
     cursor = connection.cursor(binary=True)
     params = {"season": season, "asked": unit_param, **snapshot.params}
-    cursor.execute(snapshot.over(query), params, prepare=True)
+    cursor.execute(snapshot.render(query), params, prepare=True)
     rows = cursor.fetchall()
-    cards: dict[str, tuple[Any, ...]] = {}
+    # Every row begins with the same five columns: `EligibilitySnapshot`'s last five fields.
+    return EligibilitySnapshot(_known_by_unit(row[5:] for row in rows), *rows[0][:5])
+
+
+def _known_by_unit(rows: Iterable[Sequence[Any]]) -> dict[str, KnownFacts]:
+    """Group the mixed rows of `score`, `eligibility_fact` and `ground_mark` by unit."""
+    cards: dict[str, KnownFacts] = {}
     facts: dict[str, list[tuple[str, int]]] = {}
     marks: dict[str, list[tuple[str, str]]] = {}
     units_with_data: set[str] = set()
     for row in rows:
-        (
-            unit,
-            figure,
-            layer,
-            rests_on,
-            changed_at,
-            contents,
-            scale,
-            zero,
-            self_total,
-            stage,
-            lacking,
-        ) = row[5:]
+        unit, figure, layer, rests_on, changed_at, contents, *card_columns = row
         if contents and layer:  # A `ground_mark` row has its source stream in `layer`.
             marks.setdefault(unit, []).append((layer, contents))
             continue
-        if contents is not None:
+        if contents is not None:  # An `eligibility_fact` row.
             facts.setdefault(unit, []).append((contents, changed_at))
-        elif unit is not None:
-            cards[unit] = (
-                figure,
-                layer,
-                rests_on,
-                changed_at,
-                scale,
-                zero,
-                self_total,
-                stage,
-                lacking,
+        elif unit is not None:  # A `score` row. The unit is null if the join found no row at all.
+            scale, zero, self_total, stage, lacking = card_columns
+            cards[unit] = KnownFacts(
+                figure, layer, rests_on, changed_at, (), scale, zero, self_total, (), stage, lacking
             )
-        if rests_on or contents not in {None, NOTHING_SAID}:
+        if rests_on or contents not in {None, NO_FACTS_JSON}:
             units_with_data.add(unit)
-    of_season = facts.pop(SEASON_ITSELF, [])
-    inputs_by_unit: dict[str, KnownFacts] = {}
-    for unit in dict.fromkeys([*cards, *facts]):
-        if unit in units_with_data:
-            points, layer, card_position, changed_at, scale, zero, self_total, stage, lacking = (
-                cards.get(unit, _NO_CARD)
-            )
-            unit_facts = [*facts.get(unit, []), *of_season]
-            unit_marks = [*marks.get(unit, ()), *marks.get(EVERY, ())]
-            inputs_by_unit[unit] = KnownFacts(
-                points,
-                layer,
-                card_position,
-                changed_at,
-                unit_facts,
-                scale,
-                zero,
-                self_total,
-                unit_marks,
-                stage,
-                lacking,
-            )
-    return Now(inputs_by_unit, *rows[0][:5])
+    season_facts = facts.pop(SEASON_ITSELF, [])
+    return {
+        unit: cards.get(unit, NOTHING_KNOWN)._replace(
+            facts=[*facts.get(unit, []), *season_facts],
+            marks=[*marks.get(unit, ()), *marks.get(WILDCARD, ())],
+        )
+        for unit in dict.fromkeys([*cards, *facts])
+        if unit in units_with_data
+    }

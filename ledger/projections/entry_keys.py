@@ -1,11 +1,14 @@
-"""Which events were entered together from one document (lần ghi).
+"""Group events into "entries": those that were entered together from one document (lần ghi).
 
-Usually these are the events of one command, and so of one transaction (`Recorded.act`). But
-`thidua load` records many commands in one transaction. There each row is an entry of its own, with
-its restatements and derived events, and so is each correction. What the season's files record, and
-the steps that the load adds to reach a row, form one further entry.
+Usually these are the events of one command, and so of one transaction (`Recorded.act`). But the
+bulk import `thidua load` records many commands in one transaction. There each row of an imported
+table is an entry of its own, with its derived events and restatements (events that only keep a
+group's subtotal), and so is each correction. What the season's setup files record, and the events
+that the load adds to make a row possible, form one further entry.
 
 An entry is found from the stored events alone, so any subset of a transaction can be passed.
+A correction voids events by "declarations" (`EnteredInError`); its events have `corrects` set.
+`makes_room` marks those recorded only to insert a late document before later events.
 """
 
 from collections import defaultdict
@@ -45,11 +48,17 @@ def entry_keys(events: Iterable[AnyRecorded]) -> EntryKey:
     for event in events:
         if event.command is None or event.correlation == LOAD:
             transactions[event.act].append(event)
-    rows: dict[int, int] = {}
+    entry_starts: dict[int, int] = {}
     for transaction in transactions.values():
         if _is_load(transaction):
-            rows.update(_rows(sorted(transaction, key=attrgetter("position"))))
-    return lambda event: (*event.act, rows[event.position]) if event.position in rows else event.act
+            entry_starts.update(_entry_starts(sorted(transaction, key=attrgetter("position"))))
+
+    def entry_key(event: AnyRecorded) -> object:
+        if event.position in entry_starts:
+            return *event.act, entry_starts[event.position]
+        return event.act
+
+    return entry_key
 
 
 def entered_with(event: AnyRecorded, events: Iterable[AnyRecorded]) -> list[AnyRecorded]:
@@ -62,8 +71,8 @@ def entered_with(event: AnyRecorded, events: Iterable[AnyRecorded]) -> list[AnyR
 def _is_load(transaction: Sequence[AnyRecorded]) -> bool:
     """Return whether events come from a load.
 
-    Not every stored load is marked. One command cannot make two corrections, or record rows with
-    different days or source documents.
+    Not every stored load is marked as one. So also count the "origins": each correction, and each
+    distinct (day, source document) of a row. A single command has at most one origin.
     """
     origins = set[object]()
     for event in transaction:
@@ -82,29 +91,36 @@ def _is_row(event: AnyRecorded) -> bool:
     """Return whether an event is a new fact of a kind that a row of a flat table states."""
     facts = event.facts
     is_rating = PartyRating.owns(event.stream) and type(facts) is not EnteredInError
-    is_typed = not (event.corrects or vars(facts).get("restates") or facts.nature == "DERIVED")
-    return is_typed and (is_rating or type(facts) in _ROW_KINDS)
+    is_new_fact = not (event.corrects or vars(facts).get("restates") or facts.nature == "DERIVED")
+    return is_new_fact and (is_rating or type(facts) in _ROW_KINDS)
 
 
-def _rows(load: Sequence[AnyRecorded]) -> Iterator[tuple[int, int]]:
-    """Yield the position of each event of a row or correction, with that of its first event."""
+def _entry_starts(load: Sequence[AnyRecorded]) -> Iterator[tuple[int, int]]:
+    """Yield (position, position of its entry's first event) for events of rows and corrections.
+
+    A row or a correction starts an entry. The events after it belong to that entry, until the next
+    one starts or a preparatory event comes.
+    """
     declarations = [event for event in load if type(event.facts) is EnteredInError]
     causes = {event.causation for event in declarations}
-    first: int | None = None
+    entry_start: int | None = None
     for event in load:
-        if type(event.facts) is EnteredInError:  # the first one of a correction causes the others
-            is_first = event.corrects or event.position in causes
-            first = event.causation or (event.position if is_first else None)
+        if type(event.facts) is EnteredInError:
+            # A correction's first declaration is the `causation` of its other declarations.
+            starts_correction = event.corrects or event.position in causes
+            entry_start = event.causation or (event.position if starts_correction else None)
         elif _is_row(event):
-            first = event.position
+            entry_start = event.position
         elif not event.corrects and _is_preparation(event):
-            first = None
-        if first:
-            yield event.position, first
+            entry_start = None
+        if entry_start:
+            yield event.position, entry_start
 
 
 def _is_preparation(event: AnyRecorded) -> bool:
     """Return whether an event comes from the season's files, or only makes a row possible."""
-    is_of_unit = Scorecard.owns(event.stream) or Award.owns(event.stream)
-    is_consequence = is_of_unit or event.facts.nature == "DERIVED"
-    return not is_consequence or type(event.facts) in {SelfScoreSubmitted, ReviewOpened}
+    if type(event.facts) in {SelfScoreSubmitted, ReviewOpened}:
+        return True
+    is_scoring_or_award = Scorecard.owns(event.stream) or Award.owns(event.stream)
+    may_result_from_row = is_scoring_or_award or event.facts.nature == "DERIVED"
+    return not may_result_from_row

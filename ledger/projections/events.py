@@ -10,10 +10,10 @@ from decimal import Decimal
 from operator import attrgetter
 from typing import ClassVar
 
-from ledger.aggregates.scorecard.movements import LineMovement, lines_set
+from ledger.aggregates.scorecard.movements import LineMovement, line_movements
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError
-from ledger.projections.papers import citation_columns
-from ledger.projections.projection import Projection, RowBuilder, Table
+from ledger.projections.cited_documents import citation_columns
+from ledger.projections.projection import Projection, RowBuilder, Table, season_in_path
 
 EVENT = Table(
     "event",
@@ -45,7 +45,7 @@ EVENT = Table(
 """One row per event, with these less obvious columns.
 
 `criteria` holds criterion codes, each surrounded by spaces. `papers` holds the cited documents, one
-per line, normalised by `fold_marks`; `words` is the search vector of their words and codes.
+per line, normalised by `fold_accents`; `words` is the search vector of their words and codes.
 
 `lowered` and `raised` are the total points that criteria lost and gained; both are None unless the
 event changed points. `voids` is the position of the event that it declares entered in error.
@@ -55,18 +55,12 @@ organisation's role. `stands_at` is the sort position of an event that was recor
 or inserted into the past. `recorded_on` is the date of first recording, before any correction.
 """
 
-_SEASONED = 3
-"""A stream id with at least this many parts (kind/season/code) names a season.
-
-The season's own streams, in `_OF_A_SEASON`, have shorter ids.
-"""
-_OF_A_SEASON = frozenset({"season", "guidance", "paper"})
 _CLUSTER_AT = {"cluster": 1, "year": 2, "criteria": 2, "calendar-feed": 2}
 """The index of the cluster in the stream's id, for streams about one cluster."""
 _criterion_of = attrgetter("criterion")
 _NOTHING = Decimal("0.00")
-_AHEAD = timedelta(hours=7)
-"""Vietnam's offset from UTC, in which timestamps are recorded. It is the same all year."""
+_UTC_OFFSET = timedelta(hours=7)
+"""Vietnam's offset from UTC, the same all year; it turns a UTC timestamp into the local date."""
 
 
 class EventDraft(RowBuilder):
@@ -79,8 +73,7 @@ class EventDraft(RowBuilder):
         """Extract the season and the cluster from the stream id, if it names them."""
         super().__init__(stream)
         kind = self.path[0]
-        has_season = len(self.path) >= _SEASONED or kind in _OF_A_SEASON
-        self.season = self.path[1] if has_season else ""
+        self.season = season_in_path(self.path)
         self.cluster = self.path[_CLUSTER_AT[kind]] if kind in _CLUSTER_AT else None
 
     def fold(self, recorded: AnyRecorded) -> None:
@@ -95,7 +88,7 @@ class EventDraft(RowBuilder):
             facts, position = envelope["facts"], envelope["position"]
             fields, actor = vars(facts), vars(envelope["by"])
             loss = gain = None
-            if lines := lines_set(facts):
+            if lines := line_movements(facts):
                 criteria = " ".join(map(_criterion_of, lines))
                 loss, gain = _lost_and_gained(lines)
             else:
@@ -109,7 +102,7 @@ class EventDraft(RowBuilder):
                 stream,
                 envelope["topic"],
                 envelope["on"],
-                (entered_at + _AHEAD).date(),
+                (entered_at + _UTC_OFFSET).date(),
                 actor["person"],
                 actor["body"],
                 actor["role"]._value_,

@@ -19,17 +19,24 @@ from psycopg.rows import TupleRow
 from psycopg.sql import SQL
 
 from ledger.journal.checking.checked_reads import CheckedReads, Histories
-from ledger.journal.event_rows import WITH_ENTRIES
+from ledger.journal.event_rows import SELECT_WITH_ENTRIES
 from ledger.journal.server.connecting import connect
-from ledger.projections.projection import Projection, RowBuilder, Rows, Table, in_memory, kind_of
+from ledger.projections.projection import (
+    Projection,
+    RowBuilder,
+    Rows,
+    Table,
+    kind_of,
+    rows_in_memory,
+)
 from ledger.projections.row_text import CSV, as_csv, can_encode
 from ledger.projections.tables import SHADOW, TableSet
 
 FLUSH_ROWS = 12_000
 """How many rows of a table one COPY writes."""
-FETCH = 400
+FETCH_SIZE = 400
 """How many events are fetched at a time: few enough to fit in the CPU cache."""
-SAMPLED = 1_000
+SAMPLE_SIZE = 1_000
 """How many events are sampled to divide the streams into spans."""
 
 
@@ -75,12 +82,12 @@ def estimate_event_count(connection: Connection[TupleRow], upto: int, kinds: Seq
 
 
 def _sample(upto: int) -> range:
-    """Return about `SAMPLED` evenly spaced positions up to `upto`, or all if there are few."""
-    step = max(upto // SAMPLED, 1)
+    """Return about `SAMPLE_SIZE` evenly spaced positions up to `upto`, or all if there are few."""
+    step = max(upto // SAMPLE_SIZE, 1)
     return range(step, upto + 1, step)
 
 
-class Spans:
+class SpanQueue:
     """A work queue of at most 256 stream ranges, shared by forked processes.
 
     A pipe holds one byte for each unclaimed range. A worker whose parent has exited claims no more.
@@ -108,7 +115,7 @@ class Spans:
         os.close(self._waiting)
 
 
-class Copies:
+class CopyBuffers:
     """Buffers read-model rows and writes them to their tables in batches, using COPY."""
 
     def __init__(
@@ -118,7 +125,7 @@ class Copies:
         place: TableSet,
     ) -> None:
         """Create a buffer for each table. `place` selects the live or the shadow tables."""
-        self._copies = {table.name: _Copy(connection, table, place) for table in tables}
+        self._copies = {table.name: _CopyBuffer(connection, table, place) for table in tables}
 
     def add(self, table: Table, rows: Rows) -> None:
         """Buffer one stream's rows for a table, and write the buffer if it is full."""
@@ -131,7 +138,7 @@ class Copies:
             copy.flush()
 
 
-class _Copy:
+class _CopyBuffer:
     """One table's COPY buffer. Rows are held as text, so that their events can be freed."""
 
     def __init__(self, connection: Connection[TupleRow], table: Table, place: TableSet) -> None:
@@ -164,7 +171,7 @@ ReadHistories = Callable[[Connection[Any], Iterable[TupleRow]], Histories]
 """Turns rows into the histories of their streams, as `CheckedReads.histories` does."""
 
 
-def streams_of(
+def histories_in_span(
     connection: Connection[TupleRow],
     kinds: Sequence[str],
     upto: int,
@@ -179,18 +186,18 @@ def streams_of(
     connection.execute("set local enable_sort = off; set local jit = off")
     with connection.cursor(name="streams", binary=True) as cursor:
         cursor.execute(
-            WITH_ENTRIES + "where originator_id > %s and originator_id <= %s"
+            SELECT_WITH_ENTRIES + "where originator_id > %s and originator_id <= %s"
             " and notification_id <= %s and split_part(originator_id, '/', 1) = any(%s)"
             " order by originator_id, originator_version",
             (*span, upto, list(kinds)),
         )
-        rows = chain.from_iterable(iter(partial(cursor.fetchmany, FETCH), []))
+        rows = chain.from_iterable(iter(partial(cursor.fetchmany, FETCH_SIZE), []))
         yield from (read_histories or CheckedReads().histories)(connection, rows)
 
 
 def fold_spans(
     reading: Connection[TupleRow],
-    copies: Copies,
+    copies: CopyBuffers,
     projections: Sequence[Projection],
     upto: int,
     spans: Iterable[StreamSpan],
@@ -209,13 +216,15 @@ def fold_spans(
     unreported_count = 0
     with _collector_off():
         for span in spans:
-            for stream, history in streams_of(reading, list(drafts), upto, span, read_histories):
+            for stream, history in histories_in_span(
+                reading, list(drafts), upto, span, read_histories
+            ):
                 for kind_of_draft in drafts[kind_of(stream)]:
-                    rows = in_memory(kind_of_draft, stream, history)
+                    rows = rows_in_memory(kind_of_draft, stream, history)
                     for table in kind_of_draft.tables:
                         copies.add(table, rows[table.name])
                 unreported_count += len(history)
-                if unreported_count >= FETCH:
+                if unreported_count >= FETCH_SIZE:
                     on_progress(unreported_count)
                     unreported_count = 0
     copies.close()
@@ -238,7 +247,7 @@ def fold_into_shadows(
         # These rows matter only after the swap, whose commit makes earlier writes durable too.
         writing.execute("set synchronous_commit = off")
         tables = [t for p in projections for t in p.tables]
-        copies = Copies(writing, tables, SHADOW)
+        copies = CopyBuffers(writing, tables, SHADOW)
         fold_spans(reading, copies, projections, upto, spans, on_progress, read_histories)
 
 

@@ -10,7 +10,7 @@ from decimal import Decimal
 from typing import Any, ClassVar
 
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.projection import Projection, RowBuilder, Table
+from ledger.projections.projection import Projection, RowBuilder, Table, season_in_path
 
 HISTORY = Table(
     "history",
@@ -28,12 +28,6 @@ HISTORY = Table(
     key=3,
 )
 
-_SEASONED = 3
-"""A stream id with at least this many parts (kind/season/code) names a season.
-
-The season's own streams, in `_OF_A_SEASON`, have shorter ids.
-"""
-
 
 class HistoryDraft(RowBuilder):
     """Builds the `history` table's rows for one stream."""
@@ -44,9 +38,8 @@ class HistoryDraft(RowBuilder):
     def __init__(self, stream: str) -> None:
         """Extract the season and the owning unit from the stream id, if it names them."""
         super().__init__(stream)
-        has_season = len(self.path) >= _SEASONED or self.path[0] in _OF_A_SEASON
-        self.season = self.path[1] if has_season else ""
-        owner = _OWNERS.get(self.path[0])
+        self.season = season_in_path(self.path)
+        owner = _UNIT_INDEX.get(self.path[0])
         self.owner = () if owner is None else (self.path[owner],)
 
     def fold(self, recorded: AnyRecorded) -> None:
@@ -76,15 +69,12 @@ class HistoryDraft(RowBuilder):
 def units_of(recorded: AnyRecorded) -> tuple[str, ...]:
     """Return the units whose histories include this event, without duplicates."""
     path = recorded.stream.split("/")
-    owner = _OWNERS.get(path[0])
+    owner = _UNIT_INDEX.get(path[0])
     owners = () if owner is None else (path[owner],)
     return tuple(dict.fromkeys((*owners, *recorded.facts.concerns())))
 
 
-_OF_A_SEASON = frozenset({"season", "guidance", "paper"})
-"""The stream types with one stream per season, whose ids are kind/season."""
-
-_OWNERS = {
+_UNIT_INDEX = {
     "scorecard": 2, "conduct": 2, "matter": 2, "award": 2, "evidence": 2, "unit": 1,
     "evidence-bundle": 2, "grade": 2, "inquiry": 2,
 }  # fmt: skip

@@ -1,7 +1,9 @@
 """Inversions: events that overwrite a value set by an event with a later date (ADR 66).
 
 Folds apply events in recorded order, so an older document that is entered late overrides a newer
-one. Commands reject this when it is certain, and findings report the remaining cases.
+one. Commands reject this when it is certain. Otherwise the author gets a warning ("notice"), or an
+audit "finding" reports it. An event has up to two dates: the one that its author stated, and that
+of its document ("paper"). Each event type declares in `sets` which values it sets.
 
 | The older event                                             | Result                         |
 | ----------------------------------------------------------- | ------------------------------ |
@@ -15,13 +17,14 @@ one. Commands reject this when it is certain, and findings report the remaining 
 """
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
+from operator import attrgetter
 from typing import NamedTuple
 
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.setting import Sets, Thing
+from ledger.kernel.setting import Sets, SettingKey
 from ledger.kernel.values import DocumentRef, printed_day
 
 
@@ -37,11 +40,11 @@ def stated_day(recorded: AnyRecorded) -> date | None:
 def day_on_paper(recorded: AnyRecorded) -> date | None:
     """Return the date of an event's source document, falling back to `stated_day`.
 
-    The document is ignored for event types that may cite an old one (see `Sets.by_paper`).
+    The document is ignored for event types that may cite an old one (`Sets.is_dated_by_document`).
     """
     facts = recorded.facts
     paper: DocumentRef | None = facts.__dict__.get("document") or recorded.source
-    if paper is None or (facts.sets and not facts.sets[0].by_paper):
+    if paper is None or (facts.sets and not facts.sets[0].is_dated_by_document):
         return stated_day(recorded)
     return paper.date or printed_day(paper.printed) or stated_day(recorded)
 
@@ -60,14 +63,14 @@ def happened_after(recorded: AnyRecorded, day: date) -> bool:
 class Inversion:
     """An event (`older`) that overwrote a value set by later-dated events (`later`, by date).
 
-    `is_impossible` means that the authors entered both dates, and that the value is not a
-    scorecard's points. `ended_by` is the event that resolved the inversion by setting the value
-    again.
+    `thing` identifies the value, and `is_line` means that it is on a scorecard. `is_impossible`
+    means that the value is not on a scorecard and that the conflicting dates were both entered by
+    their authors. `ended_by` is the event that resolved the inversion by setting the value again.
     """
 
     older: AnyRecorded
     later: Sequence[AnyRecorded]
-    thing: Thing
+    thing: SettingKey
     is_line: bool
     is_impossible: bool
     ended_by: AnyRecorded | None = None
@@ -79,9 +82,11 @@ class Inversion:
         return next((day_a, day_b) for day_a, day_b in pairs if day_a and day_b and day_a < day_b)
 
 
-class _Setting(NamedTuple):
+class _Assignment(NamedTuple):
+    """An event's setting of one value, with its `stated_day` and its `day_on_paper`."""
+
     event: AnyRecorded
-    how: Sets
+    rule: Sets
     value: object
     stated: date | None
     on_paper: date | None
@@ -92,64 +97,71 @@ def inversions(valid: Sequence[AnyRecorded]) -> list[Inversion]:
 
     `valid` holds the stream's non-voided events. Inversions since resolved are included.
     """
-    days = [day for r in valid if r.facts.sets for day in sorted(days_of(r))]
+    days = [day for event in valid if event.facts.sets for day in sorted(days_of(event))]
     if days == sorted(days):
         return []
     conflicts = list[Inversion]()
-    settings = defaultdict[Thing, list[_Setting]](list)
-    for recorded in _not_withdrawn(valid):
-        for rule in recorded.facts.sets:
-            entered_day = stated_day(recorded)
-            for thing, value in rule.values(recorded.facts):
-                on_paper = day_on_paper(recorded) if rule.by_paper else entered_day
-                new = _Setting(recorded, rule, value, entered_day, on_paper)
-                earlier = settings[thing]
-                later, is_stated = _overridden_events(new, earlier)
-                if later and value != earlier[-1].value:
-                    is_impossible = is_stated and not rule.is_line
-                    conflicts.append(Inversion(recorded, later, thing, rule.is_line, is_impossible))
-                # An event that confirms a criterion's points may cite the older document again.
-                elif not rule.adds and (not later or (rule.is_line and not is_stated)):
-                    for inversion in (c for c in conflicts if c.thing == thing):
-                        inversion.ended_by = inversion.ended_by or recorded
-                earlier.append(new)
+    assignments = defaultdict[SettingKey, list[_Assignment]](list)
+    for thing, new in _assignments_in(_not_withdrawn(valid)):
+        earlier = assignments[thing]
+        later, by_stated_days = _overridden_events(new, earlier)
+        on_scorecard = new.rule.changes_scorecard
+        # An event that confirms a criterion's points may cite the older document again.
+        counts_as_latest = not later or (on_scorecard and not by_stated_days)
+        if later and new.value != earlier[-1].value:
+            is_impossible = by_stated_days and not on_scorecard
+            conflicts.append(Inversion(new.event, later, thing, on_scorecard, is_impossible))
+        elif counts_as_latest and not new.rule.adds:  # adding an amount does not set the value anew
+            for inversion in conflicts:
+                if inversion.thing == thing and not inversion.ended_by:
+                    inversion.ended_by = new.event
+        earlier.append(new)
     return conflicts
 
 
+def _assignments_in(events: Sequence[AnyRecorded]) -> Iterator[tuple[SettingKey, _Assignment]]:
+    for event in events:
+        for rule in event.facts.sets:
+            entered_day = stated_day(event)
+            for thing, value in rule.values(event.facts):
+                on_paper = day_on_paper(event) if rule.is_dated_by_document else entered_day
+                yield thing, _Assignment(event, rule, value, entered_day, on_paper)
+
+
 def _overridden_events(
-    new: _Setting, earlier: Sequence[_Setting]
+    new: _Assignment, earlier: Sequence[_Assignment]
 ) -> tuple[list[AnyRecorded], bool]:
     """Return the already recorded events that `new` overrides although they are dated after it.
 
     The list is empty if the latest of them set the same value. The flag is True if the conflict is
     between author-entered dates, and False if it is between document dates.
     """
-    facts = [setting.event.facts for setting in earlier]
-    rivals = [
-        rival
-        for rival, previous in zip(earlier, (None, *facts), strict=False)
-        if not (new.how.adds and rival.how.adds)
-        if not new.event.facts.prevails_over(rival.event.facts, previous)
-    ]
+    rivals = []
+    previous_facts = None
+    for assignment in earlier:
+        facts = assignment.event.facts
+        may_swap = new.rule.adds and assignment.rule.adds  # amounts add up in any order
+        if not (may_swap or new.event.facts.prevails_over(facts, previous_facts)):
+            rivals.append(assignment)
+        previous_facts = facts
     for date_field in ("stated", "on_paper"):
-        day = getattr(new, date_field) or date.max
-        later = sorted(
-            (rival_day, index)
-            for index, rival in enumerate(rivals)
-            if (rival_day := getattr(rival, date_field) or day) > day
-        )
-        if later and rivals[later[-1][1]].value != new.value:
-            return [rivals[index].event for _, index in later], date_field == "stated"
+        day_of = attrgetter(date_field)
+        new_day = day_of(new) or date.max  # nothing is later than an event without this date
+        later = [rival for rival in rivals if day_of(rival) and day_of(rival) > new_day]
+        later.sort(key=day_of)
+        if later and later[-1].value != new.value:
+            return [rival.event for rival in later], date_field == "stated"
     return [], False
 
 
 def _not_withdrawn(valid: Sequence[AnyRecorded]) -> list[AnyRecorded]:
-    """Return the events whose setting no other event has cancelled (see `Sets.until`)."""
-    ends = {
-        event.position: (rule.until, *event.subject[2:])
-        for event in valid
-        for rule in event.facts.sets
-        if rule.until
-    }
-    recorded = [r.subject[1:] for r in valid] if ends else []
-    return [r for r in valid if ends.get(r.position) not in recorded]
+    """Return the events whose setting no other event has cancelled (see `Sets.cancelled_by`)."""
+    # By an event's position: the (topic, *identity) that an event cancelling it would have.
+    cancellation_keys = {}
+    for event in valid:
+        for rule in event.facts.sets:
+            if rule.cancelled_by:
+                _stream, _topic, *identity = event.subject
+                cancellation_keys[event.position] = (rule.cancelled_by, *identity)
+    recorded_keys = [event.subject[1:] for event in valid] if cancellation_keys else []
+    return [event for event in valid if cancellation_keys.get(event.position) not in recorded_keys]

@@ -14,11 +14,11 @@ from psycopg import Connection
 
 from ledger.aggregates.season import Season
 from ledger.journal.checking.checked_reads import CheckedReads, Histories
-from ledger.journal.event_rows import WITH_ENTRIES
+from ledger.journal.event_rows import SELECT_WITH_ENTRIES
 from ledger.journal.journal import Cut
 from ledger.journal.statements import columns
 from ledger.projections.directory import DIRECTORY, SEASON
-from ledger.projections.projection import Projection, Rows, Table, in_memory, kind_of
+from ledger.projections.projection import Projection, Rows, Table, kind_of, rows_in_memory
 from ledger.projections.tables import SCHEMA
 
 _FETCH = 1_000
@@ -40,27 +40,27 @@ _STREAM_OF = {
     "award": "'award/' || season || '/' || unit",
 }
 """For each table, the SQL expression for the id of the stream that a row comes from."""
-_MOVED = f"""select originator_id from ledger.events where notification_id > %(upto)s
+_CHANGED_STREAMS = f"""select originator_id from ledger.events where notification_id > %(upto)s
   union select stream from {SCHEMA}.event where %(valid_on)s::date is not null
     and (starts_with(stream, 'season/')
       or on_day > %(valid_on)s and split_part(stream, '/', 1) <> all(%(registers)s))"""  # noqa: S608 — our own text
 """Selects the streams whose live rows may differ from their rows at the requested time."""
 
 
-class Stood(NamedTuple):
+class TableSnapshot(NamedTuple):
     """The source of a query's tables: the live read models, or their state at a past time.
 
-    `before` is the `with` clause to prepend, `params` its parameters, and `schema` the prefix of
-    table names.
+    `with_clause` is prepended to the query, `params` are its parameters, and `schema` is the prefix
+    of table names.
     """
 
-    before: str
+    with_clause: str
     schema: str
     params: Mapping[str, Any]
 
-    def over(self, query: str) -> str:
+    def render(self, query: str) -> str:
         """Return executable SQL for a query template that names its tables like `{at}score`."""
-        return self.before + _in_schema(query, self.schema)
+        return self.with_clause + _in_schema(query, self.schema)
 
 
 @lru_cache(maxsize=64)  # larger than the number of distinct queries
@@ -68,18 +68,18 @@ def _in_schema(query: str, schema: str) -> str:
     return query.format(at=schema)
 
 
-NOW = Stood("", f"{SCHEMA}.", {})
+LIVE_TABLES = TableSnapshot("", f"{SCHEMA}.", {})
 """The present state: the live tables."""
 
 
-def stood(
+def tables_as_of(
     connection: Connection[Any],
     projections: Sequence[Projection],
     tables: Collection[str],
     upto: int,
     valid_on: date | None = None,
     checked_reads: CheckedReads | None = None,
-) -> Stood:
+) -> TableSnapshot:
     """Return a `with` clause that reconstructs `tables` as of the position `upto`.
 
     The connection must have a fixed snapshot. With `valid_on`, events that take effect after that
@@ -90,7 +90,7 @@ def stood(
     params: dict[str, Any] = {"upto": upto, "valid_on": valid_on, "registers": [*DIRECTORY.drafts]}
     keeps = Cut(upto, valid_on).keeps
     shapes = {t.name: t for p in projections for t in p.tables if t.name in tables}
-    drafts = [
+    drafts = [  # (stream kind, row builder class) for each builder that fills one of the tables
         (kind, draft)
         for projection in projections
         for kind, draft in projection.drafts.items()
@@ -104,17 +104,17 @@ def stood(
         history = events if kind_of(stream) in DIRECTORY.drafts else [*filter(keeps, events)]
         for kind, draft in drafts:
             if kind == kind_of(stream):
-                for name, table_rows in in_memory(draft, stream, history).items():
+                for name, table_rows in rows_in_memory(draft, stream, history).items():
                     if valid_on and name == SEASON.name:
                         _end_on(valid_on, Season.folded(stream, history), table_rows)
                     if name in rows:
                         rows[name] += [(*key, *row) for key, row in table_rows.items()]
-    clauses = [f"moved as ({_MOVED})"]
+    clauses = [f"moved as ({_CHANGED_STREAMS})"]
     for name, table in shapes.items():
         clause, values = _clause(table, rows[name])
         clauses.append(clause)
         params |= values
-    return Stood(f"with {', '.join(clauses)} ", "", params)
+    return TableSnapshot(f"with {', '.join(clauses)} ", "", params)
 
 
 def _end_on(day: date, season: Season, rows: Rows) -> None:
@@ -122,7 +122,8 @@ def _end_on(day: date, season: Season, rows: Rows) -> None:
 
     A `day` outside the season is clamped to the season's first or last day.
     """
-    adoption = season.regulation(last := season.within(day))
+    last = season.clamp_date(day)
+    adoption = season.regulation(last)
     for row in rows.values() if season.ends_on else ():
         changes = {"ends_on": last, "regulation": adoption.regulation if adoption else None}
         row[:] = (SEASON.by_name(row) | changes).values()
@@ -145,8 +146,8 @@ def _changed_streams(
     with connection.cursor(name="moved", binary=True) as cursor:
         cursor.itersize = _FETCH
         cursor.execute(
-            f"{WITH_ENTRIES} where notification_id <= %(upto)s"  # noqa: S608 — our own text
-            f" and originator_id in (select * from ({_MOVED}) m"
+            f"{SELECT_WITH_ENTRIES} where notification_id <= %(upto)s"  # noqa: S608 — our own text
+            f" and originator_id in (select * from ({_CHANGED_STREAMS}) m"
             "  where split_part(originator_id, '/', 1) = any(%(kinds)s))"
             " order by originator_id, originator_version",
             {**params, "kinds": list(kinds)},

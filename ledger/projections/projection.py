@@ -22,6 +22,13 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 Key = tuple[Any, ...]
 Rows = dict[Key, list[Any]]
 
+_PARTS_WITH_SEASON = 3
+"""A stream id with at least this many parts (kind/season/code) names a season.
+
+The season's own streams, in `_SEASON_STREAM_KINDS`, have shorter ids.
+"""
+_SEASON_STREAM_KINDS = frozenset({"season", "guidance", "paper"})
+
 
 class Table(NamedTuple):
     """The definition of a read model's table.
@@ -78,7 +85,7 @@ class RowBuilder:
         for recorded in events:
             self.fold(recorded)
 
-    def succeed(self, before: RowBuilder, position: int) -> None:
+    def take_over_from(self, before: RowBuilder, position: int) -> None:
         """Set the rows' `position` column after a rebuild that left out a voided event.
 
         `before` is the builder that this one replaces. New and changed rows get `position`, that of
@@ -109,7 +116,7 @@ def kind_of(stream: str) -> str:
     return stream.partition("/")[0]
 
 
-def carry_on(
+def continue_fold(
     draft: RowBuilder, so_far: Sequence[AnyRecorded], new: Sequence[AnyRecorded]
 ) -> RowBuilder:
     """Apply `new` events to a row builder that has already folded the events `so_far`.
@@ -117,7 +124,7 @@ def carry_on(
     If an event declares another one entered in error, the rows are rebuilt from the valid events,
     and rows that change get the declaration's position. That creates a new builder, so callers must
     use the returned one. A command that voids many events causes one rebuild, at the last of its
-    consecutive declarations.
+    consecutive declarations. An `append_only` builder is never rebuilt.
     """
     if draft.append_only:
         draft.fold_all(new)
@@ -126,34 +133,37 @@ def carry_on(
         if type(recorded.facts) is not EnteredInError:
             draft.fold(recorded)
             continue
-        if (
-            count < len(new)
-            and type(new[count].facts) is EnteredInError
-            and new[count].act == recorded.act
-        ):
+        following = new[count] if count < len(new) else None
+        if following and type(following.facts) is EnteredInError and following.act == recorded.act:
             continue
         draft.finish()
         fresh = type(draft)(draft.stream)
         for event in standing([*so_far, *new[:count]]):
             fresh.fold(event)
         fresh.finish()
-        fresh.succeed(draft, recorded.position)
+        fresh.take_over_from(draft, recorded.position)
         draft = fresh
     return draft
 
 
 def fold_stream(kind: type[RowBuilder], stream: str, history: Sequence[AnyRecorded]) -> RowBuilder:
     """Fold all of a stream's events with a new row builder, and return it with its rows final."""
-    draft = carry_on(kind(stream), (), history)
+    draft = continue_fold(kind(stream), (), history)
     draft.finish()
     return draft
 
 
-def in_memory(
+def rows_in_memory(
     kind: type[RowBuilder], stream: str, history: Sequence[AnyRecorded]
 ) -> dict[str, Rows]:
     """Compute a stream's read-model rows, by table name, without touching the database.
 
-    This serves queries about past points in time and what-if scenarios.
+    This serves bulk rebuilds, queries about past points in time, and what-if scenarios.
     """
     return fold_stream(kind, stream, history).rows
+
+
+def season_in_path(path: Sequence[str]) -> str:
+    """Return the season that the parts of a stream id name, or "" if they name none."""
+    has_season = len(path) >= _PARTS_WITH_SEASON or path[0] in _SEASON_STREAM_KINDS
+    return path[1] if has_season else ""

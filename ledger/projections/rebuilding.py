@@ -28,11 +28,11 @@ from psycopg.sql import SQL, Identifier
 
 from ledger.journal.checking.checked_reads import CheckedReads, Damaged
 from ledger.journal.checking.damage_scan import damaged_events, in_one_message
-from ledger.journal.event_rows import WITH_ENTRIES, last_position
+from ledger.journal.event_rows import SELECT_WITH_ENTRIES, last_position
 from ledger.journal.server.connecting import connect
 from ledger.kernel.bilingual import both, extend_message
 from ledger.projections.folding import (
-    Spans,
+    SpanQueue,
     estimate_event_count,
     fold_into_shadows,
     split_into_spans,
@@ -43,22 +43,22 @@ from ledger.projections.tables import (
     all_tables,
     analyze,
     create,
+    grant_statements,
+    guard_dependent_views,
     index,
-    replacing,
-    rights,
     set_aside,
 )
-from ledger.projections.writing import Difference, ReadModelsInStep
+from ledger.projections.writing import ReadModelsInStep, RowChanges
 
-WORTH_HELP = 4_000
+MIN_EVENTS_FOR_WORKERS = 4_000
 """Below this number of events, starting a second process costs more than it saves."""
-SPANS_EACH = 32
-TAIL_SHORT = 200
+SPANS_PER_WORKER = 32
+MAX_SWAP_BACKLOG = 200
 """The most events left for the swap to apply. A larger backlog is applied before locking."""
 TURN_MILLISECONDS = 200
 PAUSE_SECONDS = 0.5
 """The swap waits `TURN_MILLISECONDS` for its lock, then pauses this long to let others read."""
-_LOCK = 7_271_900_002
+_LOCK = 7_271_900_002  # the advisory lock that allows one rebuild at a time
 _INDEXING = {
     # The swap's commit makes all earlier writes durable.
     "synchronous_commit": "off",
@@ -98,21 +98,21 @@ class Rebuild:
         except Damaged, RuntimeError:  # a failed worker surfaces only as RuntimeError
             with connect(self.conninfo) as owner:
                 damages = damaged_events(self.checked, owner)
-            if not (damages := [*filter(self._stops, damages)]):
+            if not (damages := [*filter(self._is_fatal, damages)]):
                 raise
             preamble = both("chưa dựng lại được bảng đọc, vì ", "The read models were not rebuilt.")
             raise Damaged(extend_message(in_one_message(damages), before=preamble)) from None
 
-    def _stops(self, damage: Damaged) -> bool:
+    def _is_fatal(self, damage: Damaged) -> bool:
         return not (self.without_damaged or damage.subject in self.checked.verdicts.read().losses)
 
     def _on_damage(self, damage: Damaged) -> None:
-        if self._stops(damage):
+        if self._is_fatal(damage):
             raise damage
 
     def _run(self, report: Report) -> int:
         tables = all_tables(self.projections)
-        with connect(self.conninfo, autocommit=True) as owner, replacing(owner, tables):
+        with connect(self.conninfo, autocommit=True) as owner, guard_dependent_views(owner, tables):
             owner.execute("select pg_advisory_lock(%s)", (_LOCK,))
             upto = last_position(owner)
             self.checked.expect_no_gaps(owner, on_damage=self._on_damage)
@@ -125,7 +125,7 @@ class Rebuild:
             waiting = iter(_largest_first(owner, tables))
             with ThreadPoolExecutor(self.workers) as threads:
                 list(threads.map(self._index, [waiting] * self.workers))
-            while (behind := last_position(owner)) - upto > TAIL_SHORT:
+            while (behind := last_position(owner)) - upto > MAX_SWAP_BACKLOG:
                 with owner.transaction():
                     self._catch_up(owner.cursor(), upto, behind)
                 upto = behind
@@ -135,9 +135,9 @@ class Rebuild:
         kinds = sorted({kind for p in self.projections for kind in p.drafts})
         estimate = estimate_event_count(owner, upto, kinds)
         own_count = 0
-        helpers = self.workers - 1 if estimate > WORTH_HELP else 0
-        span_count = self.workers * SPANS_EACH if helpers else 1
-        with Spans(split_into_spans(owner, upto, span_count)) as spans, ExitStack() as stack:
+        helpers = self.workers - 1 if estimate > MIN_EVENTS_FOR_WORKERS else 0
+        span_count = self.workers * SPANS_PER_WORKER if helpers else 1
+        with SpanQueue(split_into_spans(owner, upto, span_count)) as spans, ExitStack() as stack:
 
             def work(on_progress: Callable[[int], None]) -> None:
                 read_histories = partial(self.checked.histories, on_damage=self._on_damage)
@@ -145,16 +145,16 @@ class Rebuild:
                     self.conninfo, self.projections, upto, spans, on_progress, read_histories
                 )
 
-            others = [stack.enter_context(helper(work)) for _ in range(helpers)]
+            others = [stack.enter_context(forked_worker(work)) for _ in range(helpers)]
 
             def report_progress(events: int) -> None:
                 nonlocal own_count
                 own_count += events
-                progress = own_count + sum(other.folded for other in others)
+                progress = own_count + sum(other.folded_count for other in others)
                 report(progress, max(estimate, progress))
 
             work(report_progress)
-        total = own_count + sum(other.folded for other in others)
+        total = own_count + sum(other.folded_count for other in others)
         report(total, total)
 
     def _index(self, waiting: Iterator[Table]) -> None:
@@ -170,13 +170,13 @@ class Rebuild:
         connection = cursor.connection
         self.checked.expect_no_gaps(connection, upto + 1, head, self._on_damage)
         rows = cursor.execute(
-            WITH_ENTRIES + "where notification_id <= %s and originator_id in"  # noqa: S608 — our own text
+            SELECT_WITH_ENTRIES + "where notification_id <= %s and originator_id in"  # noqa: S608 — our own text
             " (select originator_id from ledger.events where notification_id > %s)"
             " order by originator_id, originator_version",
             (head, upto),
         ).fetchall()
         step = ReadModelsInStep(self.projections)
-        difference = Difference()
+        difference = RowChanges()
         for stream, history in self.checked.histories(connection, rows, self._on_damage):
             before = [event for event in history if event.position <= upto]
             fresh = history[len(before) :]
@@ -201,7 +201,7 @@ class Rebuild:
                     head = int(row[0]) if row else 0
                     self._catch_up(cursor, upto, head)
                     tables = all_tables(self.projections)
-                    cursor.execute(rights(owner, tables, SHADOW))
+                    cursor.execute(grant_statements(owner, tables, SHADOW))
                     with set_aside(owner, tables):
                         for table in tables:
                             cursor.execute(
@@ -223,7 +223,7 @@ def _largest_first(owner: Connection[TupleRow], tables: Sequence[Table]) -> list
     return sorted(tables, key=sizes.__getitem__, reverse=True)
 
 
-class Helper:
+class RebuildWorker:
     """A worker process of a rebuild, with a shared counter of the events that it has folded."""
 
     def __init__(self, work: Callable[[Callable[[int], None]], None]) -> None:
@@ -239,7 +239,7 @@ class Helper:
         self.process.start()
 
     @property
-    def folded(self) -> int:
+    def folded_count(self) -> int:
         """Return how many events the worker has folded so far."""
         return int(self._folded.value)
 
@@ -254,12 +254,12 @@ class Helper:
 
 
 @contextmanager
-def helper(work: Callable[[Callable[[int], None]], None]) -> Iterator[Helper]:
+def forked_worker(work: Callable[[Callable[[int], None]], None]) -> Iterator[RebuildWorker]:
     """Run `work` in a forked process during the `with` block, and wait for it at the end.
 
     Raises RuntimeError if the process failed. If the block raises, the process is killed.
     """
-    worker = Helper(work)
+    worker = RebuildWorker(work)
     try:
         yield worker
         worker.process.join()

@@ -14,7 +14,7 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import NamedTuple
 
-from ledger.aggregates.paper import same_numbered
+from ledger.aggregates.document_register import is_same_numbered_document
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
     CriterionAdjusted,
@@ -24,10 +24,10 @@ from ledger.aggregates.scorecard import (
     ReprimandReversed,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import keeps_stated
+from ledger.aggregates.scorecard.movements import is_self_score_restatement
 from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded, Event
-from ledger.kernel.values import DocumentRef, fold_marks
+from ledger.kernel.values import DocumentRef, fold_accents
 
 _NUMBERED = re.compile(r"(?<![\w/])0*(\d+[a-z]?)(?:/\d{4})? ?[/-] ?([a-z]\w*(?:[-/&]\w+)*)")
 """A document number and symbol in unaccented text: 436/ubnd-vp, 12/2024/qd-ubnd, 88-tb/qu."""
@@ -93,17 +93,15 @@ def rests_on(recorded: AnyRecorded, paper: DocumentRef) -> bool:
 def _by_batch_key(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citation]:
     for ground in grounds:
         match facts:
-            case ReprimandApplied() as event if (
-                event.reprimand,
-                event.reprimand_code,
-            ) in ground.places:
+            case ReprimandApplied() as event if _batch_key(event) in ground.places:
                 yield Citation(
-                    ground, event.criterion, event.size, applies=True, includes=bool(event.included)
+                    ground,
+                    event.criterion,
+                    event.intended_deduction,
+                    applies=True,
+                    includes=bool(event.included),
                 )
-            case ReprimandReversed() as event if (
-                event.reprimand,
-                event.reprimand_code,
-            ) in ground.places:
+            case ReprimandReversed() as event if _batch_key(event) in ground.places:
                 yield Citation(ground, event.criterion, returns=True)
             case CouncilScoreDetermined() as event:
                 is_answered = not {*event.relies_on}.isdisjoint(ground.withdrawals)
@@ -123,6 +121,10 @@ def _by_batch_key(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Ci
                     )
                 if is_answered and not entries:
                     yield Citation(ground, returns=True)
+
+
+def _batch_key(event: ReprimandApplied | ReprimandReversed) -> Paper:
+    return event.reprimand, event.reprimand_code
 
 
 def _by_note(facts: Event, grounds: Collection[ScoreGround]) -> Iterator[Citation]:
@@ -147,7 +149,9 @@ def _documents(facts: Event) -> Iterator[tuple[str | None, Sequence[DocumentRef]
                 for line in lines
                 if line.evidence and line.scored_by == "SELF"
             )
-        case CriterionScored() | CriterionAdjusted() if facts.documents and not keeps_stated(facts):
+        case CriterionScored() | CriterionAdjusted() if (
+            facts.documents and not is_self_score_restatement(facts)
+        ):
             yield facts.criterion, facts.documents
         case ReprimandApplied():
             yield facts.criterion, (facts.document,)
@@ -170,20 +174,23 @@ def cites(reference: DocumentRef, paper: DocumentRef) -> bool:
     >>> [cites(DocumentRef(printed=printed), paper) for printed in others]
     [False, False, False, False]
     """
-    if (reference.file and reference.file == paper.file) or same_numbered(reference, paper):
+    if (reference.file and reference.file == paper.file) or is_same_numbered_document(
+        reference, paper
+    ):
         return True
     own_number = _numbers(paper)[:1]
     ref_numbers = _numbers(reference) + _NUMBERED.findall(_plain(reference.subject or ""))
     if own_number and own_number[0] in ref_numbers:
+        # The reference's year and issuer describe only its first number, not those it mentions.
         return own_number[0] != ref_numbers[0] or not _year_or_issuer_differs(reference, paper)
     ref_title, title = _plain(reference.printed), _plain(paper.printed)
-    begins = (
+    is_title_prefix = (
         ref_title[-1:].isdecimal()
         and not ref_numbers
         and title.startswith((f"{ref_title}/", f"{ref_title} "))
     )
     return (
-        (ref_title == title or begins)
+        (ref_title == title or is_title_prefix)
         and not (own_number and ref_numbers)
         and not _year_or_issuer_differs(reference, paper)
     )
@@ -210,4 +217,4 @@ def _numbers(document: DocumentRef) -> list[tuple[str, str]]:
 
 @lru_cache(maxsize=4_096)
 def _plain(text: str) -> str:
-    return " ".join(fold_marks(text).split()).replace("uy ban nhan dan", "ubnd")
+    return " ".join(fold_accents(text).split()).replace("uy ban nhan dan", "ubnd")

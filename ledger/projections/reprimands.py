@@ -5,7 +5,7 @@ from typing import Any, ClassVar
 
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.kernel.events import AnyRecorded
-from ledger.projections.directory import Contents, StateDraft, nothing_of
+from ledger.projections.directory import Contents, StateDraft, tombstone_for
 from ledger.projections.projection import Projection, Table
 
 REPRIMAND = Table(
@@ -35,17 +35,18 @@ class ReprimandDraft(StateDraft[ReprimandBatch]):
 
     kind = ReprimandBatch
     tables: ClassVar[tuple[Table, ...]] = (REPRIMAND,)
-    blank: ClassVar[Mapping[str, tuple[Any, ...]]] = nothing_of(REPRIMAND)
+    tombstones: ClassVar[Mapping[str, tuple[Any, ...]]] = tombstone_for(REPRIMAND)
 
     def contents(self, recorded: AnyRecorded) -> Mapping[str, Contents]:
         """Return a row for each pair of a reprimand in the batch and a unit that it names."""
         del recorded
         batch = self.state
+        # `path` is the split stream id; parts 1 and 2 are the season and the batch's code.
         rows: Contents = {
             (self.path[1], self.path[2], code, unit): (
                 paper.kind, batch.month, batch.sent_on, paper.document.printed,
                 paper.document.number, paper.document.symbol, paper.document.date,
-                paper.issued_by_district, bool(batch.withdrawal(code, unit)),
+                paper.issued_by_district, bool(batch.withdrawal_position(code, unit)),
             )
             for code, paper in batch.documents.items()
             for unit in paper.units

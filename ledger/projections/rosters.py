@@ -1,4 +1,8 @@
-"""Which units are in each cluster during a season, and which streams are relevant to a cluster."""
+"""Which units are in each cluster during a season, and which streams are relevant to a cluster.
+
+A `Reckoning` is a view of the events up to a position and an effective date (`valid_on`), and
+`@reckoned` memoises a function of it. `undated=True` ignores the limit on the effective date.
+"""
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -23,7 +27,7 @@ class MemberPlace(NamedTuple):
     left_on: date | None
 
 
-def places(cluster: Cluster, season: Season, on: date | None = None) -> list[MemberPlace]:
+def season_members(cluster: Cluster, season: Season, on: date | None = None) -> list[MemberPlace]:
     """Return the cluster's members at any time in the season, with the date of any early exit.
 
     If `on` is given, the season is treated as ending on that date.
@@ -53,7 +57,7 @@ def rosters(
     return {
         code: members
         for code, cluster in sorted(reckoning.states(Cluster, undated=True).items())
-        if cluster.council == year.council and (members := places(cluster, year, on))
+        if cluster.council == year.council and (members := season_members(cluster, year, on))
     }
 
 
@@ -67,14 +71,14 @@ def last_clusters(members: Mapping[str, Sequence[MemberPlace]]) -> dict[str, str
 
 @reckoned
 def departures(reckoning: Reckoning, season: str) -> Mapping[str, date]:
-    """Map each unit that left its cluster for none by `valid_on` to its last day as a member."""
+    """Map each unit that has left all clusters by `valid_on` to its last day as a member."""
     members = [*chain(*rosters(reckoning, season, reckoning.valid_on).values())]
     staying = {unit for unit, left_on in members if not left_on}
     return dict(sorted((unit, day) for unit, day in members if day and unit not in staying))
 
 
-def moved_on(members: Mapping[str, Sequence[MemberPlace]], cluster: str) -> frozenset[str]:
-    """Return the units that left `cluster` for another one, where alone their awards count."""
+def transferred_from(members: Mapping[str, Sequence[MemberPlace]], cluster: str) -> frozenset[str]:
+    """Return the units that moved from `cluster` to another; their awards count only there."""
     homes = last_clusters(members)
     return frozenset(unit for unit, _ in members.get(cluster, ()) if homes[unit] != cluster)
 
@@ -86,7 +90,7 @@ def clusters_by_unit(reckoning: Reckoning, season: str) -> Mapping[str, str]:
 
 
 @reckoned
-def bearing_on(reckoning: Reckoning, cluster: str, prefix: str) -> tuple[str, ...]:
+def streams_relevant_to(reckoning: Reckoning, cluster: str, prefix: str) -> tuple[str, ...]:
     """Return the ids of the streams under `prefix` that may be relevant to a cluster.
 
     `prefix` selects a season's meetings, disputes or ratings. Streams that concern only other
@@ -104,7 +108,7 @@ def _streams_by_code(reckoning: Reckoning, prefix: str) -> Mapping[str | None, l
     """Index the ids of the streams under `prefix` by the unit and cluster codes that they mention.
 
     The key None holds streams that mention neither, and streams with voided events, which any
-    cluster may have to report.
+    cluster may have to report. A meeting is indexed by its cluster only.
     """
     naming: dict[str | None, list[str]] = defaultdict(list)
     for stream, history in reckoning.below(prefix).items():

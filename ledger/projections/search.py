@@ -1,4 +1,4 @@
-"""The full-text search index of units, organisations, people, disputes and criteria.
+"""The full-text search index of units, bodies, clusters, councils, people, disputes and criteria.
 
 Each event adds a row for each entity that it names, such as a unit under its new name. Documents
 are searched through the read model of events instead. The index holds no erasable personal data, so
@@ -17,7 +17,7 @@ from ledger.aggregates.role_binding import RoleGranted
 from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, Event
-from ledger.kernel.values import fold_marks
+from ledger.kernel.values import fold_accents
 from ledger.projections.projection import Projection, RowBuilder, Table
 from ledger.rulebook.leadership import Leads
 
@@ -42,11 +42,11 @@ FINDABLE = Table(
 `says` is the display text. `words` also holds the entity's kind, such as `=unit`.
 """
 
-NAMED = frozenset({"unit", "body", "cluster", "council"})
+NAMED_STREAM_KINDS = frozenset({"unit", "body", "cluster", "council"})
 """The kinds of streams whose entities have a name and are identified by a single code."""
 _WORD = re.compile(r"[^\W_]+")
 _WORD_LENGTH = 64
-_SHORT = {
+_ABBREVIATIONS = {
     "uy ban nhan dan": "ubnd", "hoi dong nhan dan": "hdnd", "thi dua khen thuong": "tdkt",
     "mat tran to quoc": "mttq", "quyet dinh": "qd", "cong van": "cv", "bien ban": "bb",
     "to trinh": "ttr", "bao cao": "bc", "thong bao": "tb", "ke hoach": "kh", "huong dan": "hd",
@@ -54,15 +54,15 @@ _SHORT = {
 """Abbreviations that offices use in names and in document symbols."""
 
 
-class Named(NamedTuple):
+class SearchEntity(NamedTuple):
     """A searchable entity that an event names."""
 
     kind: str
     code: str
     season: str
-    of: str | None
+    owner: str | None
     says: str
-    besides: str = ""
+    extra_terms: str = ""
     """Additional search terms, which are not displayed."""
 
 
@@ -72,7 +72,7 @@ def words_of(text: str) -> list[str]:
     >>> words_of("Số 05/QĐ-UBND")
     ['so', '5', 'qd', 'ubnd']
     """
-    return [word.lstrip("0") or word for word in _WORD.findall(fold_marks(text[:_LONGEST]))]
+    return [word.lstrip("0") or word for word in _WORD.findall(fold_accents(text[:_LONGEST]))]
 
 
 _LONGEST = 1_000
@@ -80,7 +80,7 @@ _LONGEST = 1_000
 
 
 @lru_cache(maxsize=1_024)  # clusters and seasons have much the same criteria
-def vector(text: str, *marks: str) -> str:
+def search_vector(text: str, *marks: str) -> str:
     """Return a PostgreSQL tsvector literal of a text's words, their abbreviations and `marks`.
 
     `marks` are extra tokens, such as `=unit`, which are added unchanged.
@@ -97,13 +97,13 @@ def abbreviate(words: list[str]) -> list[str]:
     ['qd', '5']
     """
     text = f" {' '.join(words)} "
-    for long, short in _SHORT.items():
+    for long, short in _ABBREVIATIONS.items():
         text = text.replace(f" {long} ", f" {short} ")
     return text.split()
 
 
 class SearchDraft(RowBuilder):
-    """Builds the search index rows for one stream."""
+    """Builds the search index rows for one stream; `path` is the stream's id, split at "/"."""
 
     tables: ClassVar[tuple[Table, ...]] = (FINDABLE,)
     append_only = True
@@ -111,45 +111,45 @@ class SearchDraft(RowBuilder):
     def fold(self, recorded: AnyRecorded) -> None:
         """Add a search index row for each entity that the event names."""
         facts, position = recorded.facts, recorded.position
-        name_things = _NAMING.get(type(facts))
-        if self.path[0] in NAMED and facts.__dict__.get("name"):
-            name_things = _the_stream
-        for index, entity in enumerate(name_things(self.path, facts) if name_things else ()):
+        find_entities = _ENTITY_FINDERS.get(type(facts))
+        if self.path[0] in NAMED_STREAM_KINDS and facts.__dict__.get("name"):
+            find_entities = _stream_entity
+        for index, entity in enumerate(find_entities(self.path, facts) if find_entities else ()):
             self.rows[FINDABLE.name][position, index] = [
-                entity.kind, entity.code, entity.season, entity.of, entity.says,
-                vector(f"{entity.says} {entity.besides}", f"={entity.kind}"), position,
+                entity.kind, entity.code, entity.season, entity.owner, entity.says,
+                search_vector(f"{entity.says} {entity.extra_terms}", f"={entity.kind}"), position,
             ]  # fmt: skip
 
 
-def _the_stream(path: Sequence[str], facts: Any) -> Iterator[Named]:  # noqa: ANN401 — with a name
+def _stream_entity(path: Sequence[str], facts: Any) -> Iterator[SearchEntity]:  # noqa: ANN401 — with a name
     kind, code, *_ = path
-    yield Named(kind, code, "", None, facts.name, code)
+    yield SearchEntity(kind, code, "", None, facts.name, code)
 
 
-def _person(path: Sequence[str], facts: RoleGranted) -> Iterator[Named]:
-    yield Named("person", path[1], "", facts.body, facts.role.viet, path[1])
+def _person(path: Sequence[str], facts: RoleGranted) -> Iterator[SearchEntity]:
+    yield SearchEntity("person", path[1], "", facts.body, facts.role.viet, path[1])
 
 
-def _leader(path: Sequence[str], facts: LeadershipAssigned) -> Iterator[Named]:
+def _leader(path: Sequence[str], facts: LeadershipAssigned) -> Iterator[SearchEntity]:
     says, code = names_of(Leads)[facts.role], path[1]
     also = f"{says.replace(',', '')} {says.replace('khối', '')} {code}"
-    yield Named("leader", code, facts.season or "", facts.unit, says.capitalize(), also)
+    yield SearchEntity("leader", code, facts.season or "", facts.unit, says.capitalize(), also)
 
 
-def _dispute(path: Sequence[str], facts: DisagreementRaised) -> Iterator[Named]:
+def _dispute(path: Sequence[str], facts: DisagreementRaised) -> Iterator[SearchEntity]:
     _, season, code = path
     unit = facts.matter.unit or facts.matter.raised_by
     description = names_of(DisputeKind)[facts.matter.kind]
     description += f", tiêu chí {facts.matter.criterion}" if facts.matter.criterion else ""
-    yield Named("dispute", code, season, unit, description, f"{code} ý kiến khác nhau")
+    yield SearchEntity("dispute", code, season, unit, description, f"{code} ý kiến khác nhau")
 
 
-def _criteria(path: Sequence[str], facts: CriteriaSetIssued) -> Iterator[Named]:
+def _criteria(path: Sequence[str], facts: CriteriaSetIssued) -> Iterator[SearchEntity]:
     for row in facts.criteria:
-        yield Named("criterion", row.code, path[1], path[2], row.name, row.code)
+        yield SearchEntity("criterion", row.code, path[1], path[2], row.name, row.code)
 
 
-_NAMING: dict[type[Event], Callable[[Sequence[str], Any], Iterator[Named]]] = {
+_ENTITY_FINDERS: dict[type[Event], Callable[[Sequence[str], Any], Iterator[SearchEntity]]] = {
     RoleGranted: _person,
     LeadershipAssigned: _leader,
     DisagreementRaised: _dispute,
@@ -157,7 +157,9 @@ _NAMING: dict[type[Event], Callable[[Sequence[str], Any], Iterator[Named]]] = {
 }
 """For each event class, the function that yields its searchable entities."""
 _OTHERS = ("role", "dispute", "criteria")
-"""The kinds of streams that hold the events in `_NAMING`, other than those in `NAMED`."""
+"""Stream kinds outside `NAMED_STREAM_KINDS` that hold events listed in `_ENTITY_FINDERS`."""
 
 
-SEARCH = Projection("search", (FINDABLE,), dict.fromkeys([*NAMED, *_OTHERS], SearchDraft))
+SEARCH = Projection(
+    "search", (FINDABLE,), dict.fromkeys([*NAMED_STREAM_KINDS, *_OTHERS], SearchDraft)
+)

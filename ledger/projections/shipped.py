@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 
 from ledger.projections.awards import AWARDS
+from ledger.projections.conflict_marks import MARKS
 from ledger.projections.criteria import CRITERIA
 from ledger.projections.directory import DIRECTORY
 from ledger.projections.disputes import DISPUTES
 from ledger.projections.eligibility import ELIGIBILITIES
 from ledger.projections.events import EVENTS
 from ledger.projections.history import HISTORIES
-from ledger.projections.marks import MARKS
 from ledger.projections.projection import Projection
 from ledger.projections.reprimands import REPRIMANDS
 from ledger.projections.scores import SCORES

@@ -13,9 +13,9 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 from psycopg.sql import SQL, Composable, Composed, Identifier, Literal
 
-from ledger.journal.server.programs import MendFirst
+from ledger.journal.server.programs import SetupProblem
 from ledger.journal.server.roles import serving
-from ledger.projections.definition import definition
+from ledger.projections.code_fingerprint import projection_fingerprint
 from ledger.projections.projection import Projection, Table
 
 
@@ -36,25 +36,25 @@ SHADOW = TableSet(SCHEMA, "__new")
 FRESH = TableSet("pg_temp", "__check")
 _OLD = TableSet(SCHEMA, "__old")
 _LOCK = 7_271_900_003
-_SERVICE = "select, insert, update, delete"
+_SERVICE_PRIVILEGES = "select, insert, update, delete"
 """The privileges that the application's database roles need on a read model."""
 
 
-class ViewsInTheWay(MendFirst):
+class ViewsInTheWay(SetupProblem):
     """Tables cannot be replaced, because user-defined views or other objects depend on them.
 
     The Vietnamese message names those objects.
     """
 
 
-def shape(table: Table) -> str:
+def table_fingerprint(table: Table) -> str:
     """Return a fingerprint of a table's columns, key and indexes, and of the code that fills it.
 
     It is stored as the table's comment, and compared at startup to detect an outdated table.
     """
     columns = ", ".join(f"{name} {kind}" for name, kind in table.columns)
     indexes = ", ".join(table.indexes) or "none"
-    return f"{columns}; key {table.key}; indexes {indexes}; rows {definition()}"
+    return f"{columns}; key {table.key}; indexes {indexes}; rows {projection_fingerprint()}"
 
 
 def create(table: Table, place: TableSet = LIVE) -> list[Composed]:
@@ -67,7 +67,7 @@ def create(table: Table, place: TableSet = LIVE) -> list[Composed]:
     name = place.of(table)
     return [
         SQL("create table {} ({})").format(name, columns),
-        SQL("comment on table {} is {}").format(name, Literal(shape(table))),
+        SQL("comment on table {} is {}").format(name, Literal(table_fingerprint(table))),
     ]
 
 
@@ -116,7 +116,9 @@ _RIGHTS = """
 """
 
 
-def rights(connection: Connection[Any], tables: Sequence[Table], place: TableSet) -> Composed:
+def grant_statements(
+    connection: Connection[Any], tables: Sequence[Table], place: TableSet
+) -> Composed:
     """Return the statements that copy the live tables' privileges to the tables in `place`.
 
     The application's roles get read and write access, even to a table that did not exist before.
@@ -126,7 +128,9 @@ def rights(connection: Connection[Any], tables: Sequence[Table], place: TableSet
         _RIGHTS, {"schema": SCHEMA, "tables": list(names)}
     )
     statements = [
-        SQL("grant {} on {} to {};").format(SQL(_SERVICE), place.of(table), Identifier(role))
+        SQL("grant {} on {} to {};").format(
+            SQL(_SERVICE_PRIVILEGES), place.of(table), Identifier(role)
+        )
         for role in serving(connection)
         for table in tables
     ]
@@ -193,7 +197,7 @@ def _views(connection: Connection[Any], tables: Sequence[Table]) -> list[Compose
 
 
 @contextmanager
-def replacing(connection: Connection[Any], tables: Sequence[Table]) -> Iterator[None]:
+def guard_dependent_views(connection: Connection[Any], tables: Sequence[Table]) -> Iterator[None]:
     """Guard a `with` block that replaces live tables against objects that depend on them.
 
     Raises `ViewsInTheWay` if such an object cannot be moved to the new tables; no table is then
@@ -233,35 +237,46 @@ IN_THE_WAY = (
 def ensure(connection: Connection[Any], projections: Sequence[Projection]) -> list[str]:
     """Prepare the read-model tables at startup; return the names of the projections to rebuild.
 
-    If the ledger has no events, missing or outdated tables (see `shape`) are created here.
-    Otherwise they are left to the rebuild, which installs them already filled, so that an
+    If the ledger has no events, missing or outdated tables (see `table_fingerprint`) are created
+    here. Otherwise they are left to the rebuild, which installs them already filled, so that an
     interrupted startup leaves no empty table that looks complete. Concurrent startups wait for each
     other.
     """
     connection.execute("select pg_advisory_xact_lock(%s)", (_LOCK,))
     holds_something = connection.execute("select from ledger.events limit 1").fetchone() is not None
     shapes = _shapes(connection)
-    wrong = {p.name: [t for t in p.tables if shapes.get(t.name) != shape(t)] for p in projections}
+    wrong = {
+        projection.name: [
+            table
+            for table in projection.tables
+            if shapes.get(table.name) != table_fingerprint(table)
+        ]
+        for projection in projections
+    }
     to_create = [] if holds_something else [table for tables in wrong.values() for table in tables]
     if to_create:
-        grants = rights(connection, to_create, LIVE)
-        with replacing(connection, to_create), set_aside(connection, to_create):
+        grants = grant_statements(connection, to_create, LIVE)
+        with guard_dependent_views(connection, to_create), set_aside(connection, to_create):
             for table in to_create:
                 for statement in (*create(table), *index(table)):
                     connection.execute(statement)
         connection.execute(grants)
-    _restore_rights(connection, [t for t in all_tables(projections) if t.name in shapes])
+    _restore_rights(
+        connection, [table for table in all_tables(projections) if table.name in shapes]
+    )
     return [name for name, tables in wrong.items() if tables] if holds_something else []
 
 
-def stale(connection: Connection[Any], projections: Sequence[Projection]) -> bool:
+def has_stale_tables(connection: Connection[Any], projections: Sequence[Projection]) -> bool:
     """Return whether any table is missing, has an outdated schema or was filled by other code."""
     shapes = _shapes(connection)
-    return any(shapes.get(table.name) != shape(table) for table in all_tables(projections))
+    return any(
+        shapes.get(table.name) != table_fingerprint(table) for table in all_tables(projections)
+    )
 
 
 def _shapes(connection: Connection[Any]) -> dict[str, str | None]:
-    """Return the stored fingerprint (see `shape`) of each live table, by table name."""
+    """Return the stored fingerprint (see `table_fingerprint`) of each live table, by table name."""
     rows = connection.cursor(row_factory=tuple_row).execute(
         "select relname, obj_description(oid, 'pg_class') from pg_class"
         " where relnamespace = %s::regnamespace and relkind = 'r'",
@@ -276,9 +291,11 @@ def _restore_rights(connection: Connection[Any], tables: Sequence[Table]) -> Non
         "select relname, role from unnest(%s::text[]) role, pg_class where relname = any(%s)"
         " and relnamespace = %s::regnamespace and exists (select from unnest(%s::text[]) privilege"
         " where not has_table_privilege(role, pg_class.oid, privilege))",
-        (serving(connection), [t.name for t in tables], SCHEMA, _SERVICE.split(", ")),
+        (serving(connection), [t.name for t in tables], SCHEMA, _SERVICE_PRIVILEGES.split(", ")),
     )
     for name, role in lacking.fetchall():
         table = Identifier(SCHEMA, name)
-        grant = SQL("grant {} on {} to {}").format(SQL(_SERVICE), table, Identifier(role))
+        grant = SQL("grant {} on {} to {}").format(
+            SQL(_SERVICE_PRIVILEGES), table, Identifier(role)
+        )
         connection.execute(grant)

@@ -1,7 +1,8 @@
 """Updates the read models in the transaction that appends the events, so that they never lag.
 
 Each affected stream is folded with and without its new events, and only the rows that differ are
-written.
+written. A `draft` is a row builder: it folds one stream into rows, by table and primary key.
+Several rows are upserted in one statement, which takes an array per column and unnests them.
 """
 
 from collections import defaultdict
@@ -12,7 +13,7 @@ from typing import Any
 from psycopg import Cursor
 from psycopg.sql import SQL, Identifier
 
-from ledger.journal.reads import ANY
+from ledger.journal.read_tracing import ANY
 from ledger.journal.statements import Write, columns, write_together
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.projection import (
@@ -21,33 +22,33 @@ from ledger.projections.projection import (
     RowBuilder,
     Rows,
     Table,
-    carry_on,
+    continue_fold,
     kind_of,
 )
 from ledger.projections.row_text import as_array, can_encode
 from ledger.projections.tables import LIVE, SCHEMA, TableSet
 
 
-class Difference:
+class RowChanges:
     """The read-model changes that a command causes: rows to upsert and keys to delete, by table."""
 
     def __init__(self) -> None:
         """Start an empty set of read-model changes: no rows to upsert, and no keys to delete."""
-        self.changed: dict[Table, list[tuple[Any, ...]]] = defaultdict(list)
-        self.gone: dict[Table, list[Key]] = defaultdict(list)
+        self.upserts: dict[Table, list[tuple[Any, ...]]] = defaultdict(list)
+        self.deletions: dict[Table, list[Key]] = defaultdict(list)
 
     def add(self, table: Table, was: Mapping[Key, tuple[Any, ...]], now: Rows) -> None:
         """Record the upserts and deletions that turn a stream's old rows (`was`) into `now`."""
         if upserts := [(*key, *row) for key, row in now.items() if was.get(key) != tuple(row)]:
-            self.changed[table] += upserts
-        self.gone[table] += [key for key in was if key not in now]
+            self.upserts[table] += upserts
+        self.deletions[table] += [key for key in was if key not in now]
 
     def write(self, cursor: Cursor[Any], place: TableSet = LIVE) -> None:
         """Execute the deletions, then the upserts, on the table set `place` (by default, live)."""
-        for table, keys in self.gone.items():
+        for table, keys in self.deletions.items():
             if keys:
                 cursor.execute(_delete(table, place), columns(keys))
-        write_together(cursor, [_upsert(t, rows, place) for t, rows in self.changed.items()])
+        write_together(cursor, [_upsert(t, rows, place) for t, rows in self.upserts.items()])
 
 
 def _upsert(table: Table, rows: Sequence[tuple[Any, ...]], place: TableSet) -> Write:
@@ -63,7 +64,7 @@ def _upsert(table: Table, rows: Sequence[tuple[Any, ...]], place: TableSet) -> W
 @cache
 def _insert(table: Table, place: TableSet, values: str) -> str:
     """Return the SQL that upserts into a table; `values` is a `values` or `select` clause."""
-    rest = table.names[table.key :]
+    rest = table.names[table.key :]  # `key` is the number of leading primary-key columns
     statement = SQL("insert into {} ({}) {} on conflict ({}) do update set {}").format(
         place.of(table),
         SQL(", ").join(map(Identifier, table.names)),
@@ -83,6 +84,7 @@ def _upsert_one_sql(table: Table, place: TableSet) -> str:
 
 @cache
 def _upsert_many_sql(table: Table, place: TableSet) -> str:
+    # Arrays that `as_array` encodes are sent as text (%s), the others in binary (%b).
     arrays = ", ".join(
         f"%{'s' if can_encode(kind) else 'b'}::{kind}[]" for _, kind in table.columns
     )
@@ -126,7 +128,7 @@ class ReadModelsInStep:
         by_stream: dict[str, list[AnyRecorded]] = defaultdict(list)
         for recorded in new:
             by_stream[recorded.stream].append(recorded)
-        difference = Difference()
+        difference = RowChanges()
         for stream, fresh in by_stream.items():
             self.compare(stream, before[stream], fresh, difference)
         difference.write(cursor)
@@ -136,20 +138,20 @@ class ReadModelsInStep:
         stream: str,
         before: Sequence[AnyRecorded],
         fresh: Sequence[AnyRecorded],
-        into: Difference,
+        into: RowChanges,
     ) -> None:
         """Add to `into` the row changes from appending `fresh` to a stream's events `before`."""
-        for _projection, kind in self._drafts.get(kind_of(stream), ()):
-            draft = kind(stream)
+        for _projection, builder_class in self._drafts.get(kind_of(stream), ()):
+            draft = builder_class(stream)
             old_rows: dict[str, dict[Key, tuple[Any, ...]]] = {}
-            if not kind.append_only and before:
-                draft = carry_on(draft, (), before)
+            if not builder_class.append_only and before:
+                draft = continue_fold(draft, (), before)
                 draft.finish()
                 old_rows = {
                     name: {k: tuple(r) for k, r in rows.items()}
                     for name, rows in draft.rows.items()
                 }
-            draft = carry_on(draft, before, fresh)
+            draft = continue_fold(draft, before, fresh)
             draft.finish()
             for table in draft.tables:
                 into.add(table, old_rows.get(table.name, {}), draft.rows[table.name])

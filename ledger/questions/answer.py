@@ -2,6 +2,10 @@
 
 Every result states its point in time, so that the query can be repeated later. Every event is shown
 the same way: what happened, who did it, on what basis, and whether it was corrected.
+
+A `Cut` is such a point in time, and a class named `…Told` is a display form. `on` is an effective
+date, `says` a Vietnamese description, and `body` an organisation. A correction voids an event by an
+error declaration (`EnteredInError`) and may record a replacement.
 """
 
 from collections.abc import Mapping, Sequence
@@ -28,14 +32,14 @@ from ledger.kernel.events import (
     EnteredInError,
     Event,
     InPlace,
+    attributed_organisation,
     standing,
-    whose_act,
 )
 from ledger.kernel.fields import BASIS, STATED, fields_with
 from ledger.kernel.refusals import RecordedLater, Unknown
 from ledger.kernel.values import Code, DocumentRef, Value, viet_day, viet_moment
 from ledger.ledger import AsOf, Ledger
-from ledger.projections.versions import FactVersions
+from ledger.projections.versions import FactVersions, Revision
 from ledger.rulebook.regulation import SHIPPED, regulation
 
 Moment = int | date | None
@@ -187,7 +191,7 @@ class EventTold:
     def whose(self) -> str | None:
         """Return the organisation that the event is attributed to; see `Recorded.whose`."""
         recorder = self.by
-        return whose_act(
+        return attributed_organisation(
             TOPICS[self.topic], recorder.body, recorder.role, self.on_behalf_of, self.represented
         )
 
@@ -205,17 +209,12 @@ class EventTold:
                 author, body=body, role=self.represented, role_name=self.represented_name
             )
         elif self.topic == SelfScoreSubmitted.topic and self.on_behalf_of == body:
-            is_own = body == self.stream.rpartition("/")[2]
-            author = (
-                _author_view(author.person, body, Role.MEMBER, self.regulation)
-                if is_own
-                else author
-            )
-        return (
-            replace(author, role_name=self.author_title(author.role_name))
-            if self.by_meeting
-            else author
-        )
+            is_own_scorecard = body == self.stream.rpartition("/")[2]
+            if is_own_scorecard:
+                author = _author_view(author.person, body, Role.MEMBER, self.regulation)
+        if self.by_meeting:
+            return replace(author, role_name=self.author_title(author.role_name))
+        return author
 
 
 def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
@@ -228,13 +227,13 @@ def season_at(ledger: Ledger, season: str, cut: Cut) -> Season:
     return state
 
 
-def nothing_about(unit: str, season: str) -> Unknown:
+def no_events_for_unit(unit: str, season: str) -> Unknown:
     """Return the error for a unit about which a season has no event."""
     says = both(
         f"chưa ghi nhận gì về đơn vị {unit} trong năm thi đua {season}",
         f"Nothing is recorded about a unit {unit} in the season {season}.",
     )
-    return Unknown(says).among(Unit.stream_prefix(), unit)
+    return Unknown(says).with_missing_code(Unit.stream_prefix(), unit)
 
 
 def no_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
@@ -246,19 +245,21 @@ def no_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
     with_seasons = extend_message(
         says, after=both("", f"Seasons in this ledger: {codes or 'none'}.")
     )
-    return Unknown(with_seasons, field=field).among(Season.stream_prefix(), season, says)
+    return Unknown(with_seasons, field=field).with_missing_code(
+        Season.stream_prefix(), season, says
+    )
 
 
 def no_cluster(cluster: str, field: str | None = None) -> Unknown:
     """Build the error for a cluster that was not found."""
     says = both(f"không có cụm, khối {cluster}", f"There is no cluster {cluster}.")
-    return Unknown(says, field=field).among(Cluster.stream_prefix(), cluster)
+    return Unknown(says, field=field).with_missing_code(Cluster.stream_prefix(), cluster)
 
 
 def no_unit(unit: str, field: str | None = None) -> Unknown:
     """Build the error for a unit that was not found."""
     says = both(f"không có đơn vị {unit}", f"There is no unit {unit}.")
-    return Unknown(says, field=field).among(Unit.stream_prefix(), unit)
+    return Unknown(says, field=field).with_missing_code(Unit.stream_prefix(), unit)
 
 
 def unknown_season(ledger: Ledger, season: str, field: str | None = None) -> Unknown:
@@ -287,7 +288,7 @@ def not_found(ledger: Ledger, stream: str, cut: Cut, says: str, subject: str) ->
     if events and not cut.keeps(events[0]):
         return recorded_later(says, f"The {subject}", events[0])
     prefix, slash, code = stream.rpartition("/")
-    return Unknown(both(says, f"There is no {subject}.")).among(prefix + slash, code)
+    return Unknown(both(says, f"There is no {subject}.")).with_missing_code(prefix + slash, code)
 
 
 def recorded_later(
@@ -316,30 +317,28 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     fields = recorded.__dict__.copy()  # most fields have the same names
     facts: Event = fields.pop("facts")
     # The attributes of a model are slow to read.
-    payload, recorder = (
-        facts.__dict__,
-        fields["by"].__dict__,
-    )
+    payload = facts.__dict__
+    recorder = fields["by"].__dict__
     del fields["command"], fields["commitment"], fields["act_from"]
-    reason, papers, conflict, meeting = _shape(type(facts))
+    reason_field, document_fields, has_conflict_field, meeting_decides = _field_layout(type(facts))
     fields["by"] = _author_view(
         recorder["person"], recorder["body"], recorder["role"], fields["regulation"]
     )
     fields["says"] = facts.words()
-    fields["reason"] = payload[reason] if reason else None
-    fields["documents"] = _documents_in(payload, papers) if papers else ()
+    fields["reason"] = payload[reason_field] if reason_field else None
+    fields["documents"] = _documents_in(payload, document_fields) if document_fields else ()
     if (source := fields.pop("source")) and source not in fields["documents"]:
-        fields["documents"] += (source,)
-    if role := fields["represented"]:
+        fields["documents"] += (source,)  # the document from which the event was transcribed
+    if role := fields["represented"]:  # recorded on behalf of an organisation with this role
         author = _author_view(
             recorder["person"], fields["on_behalf_of"], role, fields["regulation"]
         )
         fields["represented"], fields["represented_name"] = author.role, author.role_name
-    fields["conflict"] = payload["conflict"] if conflict else None
-    fields["by_meeting"] = bool(
-        payload.get("by_meeting")
-        or (meeting and payload["meeting"] and not payload.get("after_meeting"))
+    fields["conflict"] = payload["conflict"] if has_conflict_field else None
+    is_decided_at_meeting = (
+        meeting_decides and payload["meeting"] and not payload.get("after_meeting")
     )
+    fields["by_meeting"] = bool(payload.get("by_meeting") or is_decided_at_meeting)
     fields["implied"] = bool(payload.get("implied"))
     fields["is_own_loss"] = lowers_points(facts) if fields["conflict"] else False
     fields["voided_by"] = voided_by
@@ -351,18 +350,23 @@ def version_fields(recorded: AnyRecorded, versions: FactVersions) -> dict[str, A
     fields = view_fields(recorded, versions.voiders.get(recorded.position))
     if recorded.corrects or fields["voided_by"]:
         later = None if type(recorded.facts) is EnteredInError else versions.replacement(recorded)
-        fields["says"], fields["replaced_by"] = versions.says(recorded), later and later.position
-        fields["revisions"] = tuple(
-            RevisionView(
-                position=revision.position,
-                by=_author_view(author.person, author.body, author.role, revision.regulation),
-                recorded_at=revision.recorded_at, says=says, moves_figure=moves,
-                is_late=revision.makes_room,
-            )
-            for revision, says, moves in versions.revisions(recorded)
-            for author in [(revision.corrects or revision).by]
-        )  # fmt: skip
+        fields["says"] = versions.says(recorded)
+        fields["replaced_by"] = later.position if later else None
+        fields["revisions"] = tuple(map(_revision_view, versions.revisions(recorded)))
     return fields
+
+
+def _revision_view(revision: Revision) -> RevisionView:
+    event = revision.event
+    corrector = event.corrects.by if event.corrects else event.by
+    return RevisionView(
+        position=event.position,
+        recorded_at=event.recorded_at,
+        is_late=event.makes_room,
+        by=_author_view(corrector.person, corrector.body, corrector.role, event.regulation),
+        says=revision.says,
+        moves_figure=revision.moves_figure,
+    )
 
 
 def version_view(recorded: AnyRecorded, versions: FactVersions) -> EventTold:
@@ -370,7 +374,9 @@ def version_view(recorded: AnyRecorded, versions: FactVersions) -> EventTold:
     return EventTold(**version_fields(recorded, versions))
 
 
-def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[EventTold, ...]:
+def event_views_at(
+    ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut
+) -> tuple[EventTold, ...]:
     """Return the display forms of events, with the corrections known at the point in time."""
     versions = FactVersions.around(ledger.journal, events, cut)
     return tuple(version_view(recorded, versions) for recorded in events)
@@ -378,6 +384,7 @@ def views_at(ledger: Ledger, events: Sequence[AnyRecorded], cut: Cut) -> tuple[E
 
 @lru_cache(maxsize=1_024)
 def _author_view(person: str, body: str, role: Role, regulation_id: str | None) -> By:
+    """Name the role as the event's regulation does if that is built in, else by its usual name."""
     role_name = (
         role.called(regulation(regulation_id).names)
         if regulation_id and regulation_id in SHIPPED
@@ -386,24 +393,24 @@ def _author_view(person: str, body: str, role: Role, regulation_id: str | None) 
     return By(person=person, body=body, role=role.value, role_name=role_name)
 
 
-class _Shape(NamedTuple):
-    """Which fields of an event type hold its reason and documents; whether it has `conflict`."""
+class _EventFieldLayout(NamedTuple):
+    """Where an event type keeps what its display form needs."""
 
-    reason: str | None
-    papers: tuple[str, ...]
-    conflict: bool
-    meeting: bool
+    reason_field: str | None
+    document_fields: tuple[str, ...]
+    has_conflict_field: bool
+    meeting_decides: bool
     """Whether the event's meeting made the decision. For other types it is only the venue."""
 
 
 @cache
-def _shape(kind: type[Event]) -> _Shape:
-    papers = [name for name, field in kind.model_fields.items() if _cites(field.annotation)]
-    return _Shape(
-        next(iter(fields_with(kind, STATED)), None),
-        tuple(dict.fromkeys([*fields_with(kind, BASIS), *papers])),
-        "conflict" in kind.model_fields,
-        kind in {ScoresAgreed, AwardNominated},
+def _field_layout(kind: type[Event]) -> _EventFieldLayout:
+    citing_fields = [name for name, field in kind.model_fields.items() if _cites(field.annotation)]
+    return _EventFieldLayout(
+        reason_field=next(iter(fields_with(kind, STATED)), None),
+        document_fields=tuple(dict.fromkeys([*fields_with(kind, BASIS), *citing_fields])),
+        has_conflict_field="conflict" in kind.model_fields,
+        meeting_decides=kind in {ScoresAgreed, AwardNominated},
     )
 
 
@@ -416,7 +423,7 @@ def _cites(hint: Any) -> bool:  # noqa: ANN401 — any annotation
 
 def reason_of(facts: Event) -> str | None:
     """Return an event's free text (its reason, explanation or statement), or None."""
-    name = _shape(type(facts)).reason
+    name = _field_layout(type(facts)).reason_field
     return getattr(facts, name) if name else None
 
 
@@ -425,7 +432,7 @@ def documents_of(facts: Event) -> tuple[DocumentRef, ...]:
 
     Evidence for individual criteria of a self-score is left out; it is shown with those criteria.
     """
-    return _documents_in(facts.__dict__, _shape(type(facts)).papers)
+    return _documents_in(facts.__dict__, _field_layout(type(facts)).document_fields)
 
 
 def _documents_in(fields: Mapping[str, Any], names: Sequence[str]) -> tuple[DocumentRef, ...]:
@@ -433,12 +440,9 @@ def _documents_in(fields: Mapping[str, Any], names: Sequence[str]) -> tuple[Docu
     for name in names:
         value = fields[name]
         for entry in value if isinstance(value, tuple) else (value,):
-            if (
-                document := entry
-                if entry is None or isinstance(entry, DocumentRef)
-                else entry.document
-            ):
-                documents.append(document)  # noqa: PERF401 — few
+            document = entry if entry is None or isinstance(entry, DocumentRef) else entry.document
+            if document:
+                documents.append(document)
     return tuple(documents)
 
 

@@ -18,7 +18,7 @@ from ledger.kernel.values import (
     VIETNAM,
     day,
     end_of_day,
-    position_written,
+    parse_position,
 )
 
 _INSTANT = re.compile(r"\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(\.\d{1,6})?([Zz]|[+ -]\d\d:\d\d)")
@@ -36,18 +36,18 @@ _ACCEPTED_DAY = both(
 _YEARS = range(2000, 2101)
 
 
-def moment(text: str) -> int | datetime:
+def parse_moment(text: str) -> int | datetime:
     """Return a position, or an instant with its offset; a space may stand for a URL's "+".
 
     A day, as 20/12/2024 or 2024-12-20, is the end of that day in Vietnam.
 
     Raises Invalid if the text is neither, or the year is outside 2000 to 2100.
 
-    >>> moment("125"), moment("2024-12-20T08:00:00Z").isoformat()
+    >>> parse_moment("125"), parse_moment("2024-12-20T08:00:00Z").isoformat()
     (125, '2024-12-20T08:00:00+00:00')
     """
     text = text.strip()
-    if (position := position_written(text)) is not None:
+    if (position := parse_position(text)) is not None:
         return position
     if (instant := _instant(text)) is None:
         raise Invalid(_ACCEPTED)
@@ -66,9 +66,9 @@ def _instant(text: str) -> datetime | None:
     try:
         if _INSTANT.fullmatch(text):
             return datetime.fromisoformat(text.replace(" ", "+").upper())
-        if (calendar_day := day_written(text)) is not None:
+        if (calendar_day := parse_day(text)) is not None:
             return end_of_day(calendar_day)
-        if (viet := _VIET_MOMENT.fullmatch(text)) and (calendar_day := day_written(viet[2])):
+        if (viet := _VIET_MOMENT.fullmatch(text)) and (calendar_day := parse_day(viet[2])):
             # What was recorded within the printed second is included.
             return datetime.combine(calendar_day, time.fromisoformat(f"{viet[1]}.999999"), VIETNAM)
     except ValueError:
@@ -76,12 +76,12 @@ def _instant(text: str) -> datetime | None:
     return None
 
 
-def day_written(text: str) -> date | None:
+def parse_day(text: str) -> date | None:
     """Return the day that a text names, as programs or as people write it; None if it names none.
 
     Raises ValueError if the calendar has no such day.
 
-    >>> day_written("2024-12-05"), day_written("5/12/2024") == day_written("05.12.2024")
+    >>> parse_day("2024-12-05"), parse_day("5/12/2024") == parse_day("05.12.2024")
     (datetime.date(2024, 12, 5), True)
     """
     if _DAY.fullmatch(text):
@@ -95,7 +95,7 @@ def day_written(text: str) -> date | None:
 def _moment_from_url(raw: object) -> int | datetime:
     """Parse a moment from an address, where all values are text."""
     try:
-        return moment(str(raw))
+        return parse_moment(str(raw))
     except Invalid as invalid:
         raise PydanticCustomError("invalid", "{says}", {"says": invalid.says}) from None
 
@@ -115,7 +115,7 @@ def _iso_day(raw: object) -> date:
         return raw  # parsed before, from an address
     try:
         if isinstance(raw, str) and raw.isascii():
-            calendar_day = day_written(raw.strip())
+            calendar_day = parse_day(raw.strip())
             if calendar_day is not None:
                 return calendar_day
     except ValueError:

@@ -2,6 +2,11 @@
 
 Query results and generated documents keep regulation codes, digests and generic titles. For pages,
 these functions drop them or replace them with names: "ha-dong-2024" becomes the regulation's title.
+
+The sentences are Vietnamese, and are rewritten by regular expressions. A "shipped" regulation comes
+with the program, and a "reading" (R-20) is this project's interpretation of one of its clauses. A
+cluster of units is of the kind "cụm" or "khối", which decides the titles of its head and deputy.
+Some patterns omit a word's first letter, so that they match it in either case.
 """
 
 from collections import defaultdict
@@ -13,7 +18,7 @@ from operator import attrgetter, itemgetter
 
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_organisation import PartyOrganisation
-from ledger.aggregates.reprimand import batch_named
+from ledger.aggregates.reprimand import batch_label
 from ledger.kernel import patterns as re
 from ledger.kernel.events import viet_stream
 from ledger.kernel.refusals import Unknown
@@ -48,6 +53,7 @@ _SAID_TWICE = re.compile(
 )
 """Matches words that the following name or document title repeats, so that they can be dropped."""
 _OWN_POINTS = re.compile(r"(khác nhau của (\S+) về [^;:]*?) của \2(?![\w-])")
+"""Matches "disagreement of X about … of X", so that the second "of X" can be dropped."""
 _UNIT_OR_NAMED = re.compile(
     r"[Đđ]ơn vị (?P<unit>[\w.-]*\w)|(?<![\w.-])(?P<code>[\w.-]++)(?<=\w) \((?P<name>[^()]+)\)"
 )
@@ -60,42 +66,44 @@ _AFTER_ITS_KIND = re.compile(
 _WORD = re.compile(r"[\w.-]*\w")
 
 
-def plainly(text: str) -> str:
+def reword_plainly(text: str) -> str:
     """Return a sentence with shipped regulations by name, and without digests and readings' codes.
 
-    >>> plainly("Áp dụng quy định ha-dong-2024 (mã kiểm SHA-256 d53875a2b224…)")
+    >>> reword_plainly("Áp dụng quy định ha-dong-2024 (mã kiểm SHA-256 d53875a2b224…)")
     'Áp dụng Hướng dẫn năm 2024 của Ủy ban nhân dân quận Hà Đông'
-    >>> plainly("đợt văn bản phê bình, nhắc nhở 2024-11, năm 2024 (R-20)")
+    >>> reword_plainly("đợt văn bản phê bình, nhắc nhở 2024-11, năm 2024 (R-20)")
     'đợt văn bản phê bình, nhắc nhở tháng 11/2024'
-    >>> plainly("tặng Giấy khen (930,00 điểm, đủ điều kiện, được xét Bằng khen)")
+    >>> reword_plainly("tặng Giấy khen (930,00 điểm, đủ điều kiện, được xét Bằng khen)")
     'tặng Giấy khen (930,00 điểm, đủ điều kiện)'
-    >>> plainly("đề nghị Cờ thi đua (94,50 điểm, đủ điều kiện, được xét Cờ thi đua)")
+    >>> reword_plainly("đề nghị Cờ thi đua (94,50 điểm, đủ điều kiện, được xét Cờ thi đua)")
     'đề nghị Cờ thi đua (94,50 điểm, đủ điều kiện xét Cờ thi đua)'
     """
     text = _AS_IF_MORE_WERE_DUE.sub(r"\1", text).replace(TARIFF_LINE, f"«{TARIFF_NAME}»")
-    # An event's verdict knows no ranks, and «được xét» says on pages that a unit has a place.
+    # On pages «được xét» means that a unit ranks within the quota; an event's verdict ignores rank.
     text = text.replace("điểm, đủ điều kiện, được xét ", "điểm, đủ điều kiện xét ")
     return _REWORDED.sub(_plain_replacement, text).replace("tiêu chí nhóm CHUNG", "tiêu chí chung")
 
 
 def _plain_replacement(match: re.Match[str]) -> str:
+    """Return the wording for a match of `_REWORDED`; a match with no named group is dropped."""
     match match.lastgroup:
-        case "regulation":
+        case "regulation":  # a shipped regulation's id becomes its name
             rules = regulation(match["regulation"])
-            before = match[0].removesuffix(rules.id)
-            return rules.known_as if rules.paper else f"{before}«{rules.title}»"
-        case "copied":
+            words_before_id = match[0].removesuffix(rules.id)
+            return rules.known_as if rules.paper else f"{words_before_id}«{rules.title}»"
+        case "copied":  # the stream id after "copied from" is put in words
             return f"{viet_stream(match[0])},"
-        case "batch":
-            return batch_named(match["batch"])
-        case "total":
-            return "Tổng điểm" if match[0].startswith(("Đ", "Ti")) else "tổng điểm"
-        case "reading":
+        case "batch":  # the code of a batch of reprimands becomes its month
+            return batch_label(match["batch"])
+        case "total":  # the pseudo-criterion for the total becomes "total points"
+            is_capitalised = match[0].startswith(("Đ", "Ti"))
+            return "Tổng điểm" if is_capitalised else "tổng điểm"
+        case "reading":  # "interpretation R-20" becomes "the ledger's interpretation"
             return "của sổ"
     return ""
 
 
-def for_officials(
+def reword_for_officials(
     text: str,
     names: NamesView,
     on: date | None = None,
@@ -105,31 +113,30 @@ def for_officials(
 ) -> str:
     """Return a sentence with names in place of codes, as an official would say it.
 
-    `context_codes` are codes that tell whose head it speaks of, where the sentence names no unit
-    itself. `keep` are parts that stay as they are written, such as the names of documents.
+    `context_codes` are units or clusters that decide the head's title if the sentence names none.
+    `keep` are parts that stay as they are written, such as the names of documents.
     """
-    text = _OWN_POINTS.sub(r"\1", plainly(text))
+    text = _OWN_POINTS.sub(r"\1", reword_plainly(text))
     text = _UNIT_OR_NAMED.sub(lambda match: _code_alone(match, names), text)
-    if names.meetings:
+    if names.meetings:  # the remaining steps need the ledger, which only `meetings` holds
         ledger = names.meetings.ledger
-        text = with_titles(
-            ledger, text, chain(map(itemgetter(0), _WORD.finditer(text)), context_codes), on
-        )
+        possible_codes = map(itemgetter(0), _WORD.finditer(text))
+        text = adapt_leader_titles(ledger, text, chain(possible_codes, context_codes), on)
         text = _ITEMS.sub(lambda match: _items_named(ledger, match[0], on), text)
         text = _AFTER_ITS_KIND.sub(lambda match: _with_its_kind(ledger, *match.groups()), text)
-    return _SAID_TWICE.sub("", names.within(text, on, keep))
+    return _SAID_TWICE.sub("", names.replace_codes(text, on, keep))
 
 
 def _code_alone(match: re.Match[str], names: NamesView) -> str:
     """Strip «đơn vị» before a unit's code, or its name after it; the caller inserts the name."""
     if match["unit"] in names:
         return match["unit"]
-    return (
-        match["code"] if match["code"] and names.get(match["code"]) == match["name"] else match[0]
-    )
+    is_code_with_its_name = match["code"] and names.get(match["code"]) == match["name"]
+    return match["code"] if is_code_with_its_name else match[0]
 
 
 def _with_its_kind(ledger: Ledger, kind: str, code: str) -> str:
+    """Name a party organisation, regulation or season; `kind` is the noun before its code."""
     if kind == "tổ chức đảng":
         return f"{kind} {ledger.state(PartyOrganisation, code).name or code}"
     if kind.lower() == "quy định":
@@ -140,11 +147,11 @@ def _with_its_kind(ledger: Ledger, kind: str, code: str) -> str:
 
 
 def _items_named(ledger: Ledger, codes: str, on: date | None) -> str:
-    return _WORD.sub(lambda code: item_named(ledger, code[0], on), codes)
+    return _WORD.sub(lambda code: dossier_item_name(ledger, code[0], on), codes)
 
 
-def item_named(ledger: Ledger, code: str, on: date | None = None) -> str:
-    """Return the name that the guidance up to `on` gives a dossier item, or else its code."""
+def dossier_item_name(ledger: Ledger, code: str, on: date | None = None) -> str:
+    """Return a dossier item's name on day `on` (else its first), or its code if it has none."""
 
     def load_names() -> dict[str, list[tuple[date, str]]]:
         names = defaultdict(list)
@@ -156,11 +163,13 @@ def item_named(ledger: Ledger, code: str, on: date | None = None) -> str:
                 names[item.code].append((recorded.on, item.name))
         return dict(names)
 
-    names_by_code = ledger.kept.cached_result("papers of a file", load_names)
+    names_by_code = ledger.cache.cached_result("papers of a file", load_names)
     return _value_on(names_by_code[code], on or date.max) if code in names_by_code else code
 
 
-def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None = None) -> str:
+def adapt_leader_titles(
+    ledger: Ledger, text: str, codes: Iterable[str], on: date | None = None
+) -> str:
     """Adapt the titles of head and deputy in a text to the kind of cluster that `codes` are in.
 
     `codes` are units or clusters. The text is unchanged if they are in no cluster, or in clusters
@@ -168,7 +177,7 @@ def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None
     """
     if not _has_title(text):
         return text
-    kinds_by_code = ledger.kept.cached_result("kinds of clusters", lambda: _kinds(ledger))
+    kinds_by_code = ledger.cache.cached_result("kinds of clusters", lambda: _kinds(ledger))
     kinds = {
         _value_on(kinds_by_code[code], on or date.max) for code in codes if code in kinds_by_code
     }
@@ -176,16 +185,17 @@ def with_titles(ledger: Ledger, text: str, codes: Iterable[str], on: date | None
 
 
 def _has_title(text: str) -> bool:
+    """Return whether a text has «khối trưởng» (head) or «khối phó» (deputy), capitalised or not."""
     return "hối trưởng" in text or "hối phó" in text
 
 
 def _value_on(since: list[tuple[date, str]], day: date) -> str:
-    """Return the last value that began by a day; before any began, the first."""
+    """Return the value in force on `day` from (first day, value) pairs, or else the earliest."""
     return next((value for first, value in reversed(since) if first <= day), since[0][1])
 
 
 def _kinds(ledger: Ledger) -> Mapping[str, list[tuple[date, str]]]:
-    """Return for each cluster its kind, and for each unit those of its clusters by first day."""
+    """Return (first day, kind of cluster) pairs by code: a cluster's own, or a unit's clusters'."""
     rows = ledger.rows(
         "select m.unit, c.cluster, m.from_day, c.kind"
         " from reading.member m join reading.cluster c using (cluster)"
@@ -198,12 +208,14 @@ def _kinds(ledger: Ledger) -> Mapping[str, list[tuple[date, str]]]:
     return dict(kinds)
 
 
-def role_at(title: str, place: str) -> str:
+def role_with_workplace(title: str, place: str) -> str:
     """Return a role with its place of work, whose name may say the role already.
 
-    >>> role_at("Thanh tra", "Thanh tra xã Mẫu"), role_at("Thanh tra viên", "Thanh tra xã Mẫu")
-    ('Thanh tra xã Mẫu', 'Thanh tra viên, Thanh tra xã Mẫu')
-    >>> role_at("Hội đồng TĐKT", "Hội đồng Thi đua - Khen thưởng xã Mẫu")
+    >>> role_with_workplace("Thanh tra", "Thanh tra xã Mẫu")
+    'Thanh tra xã Mẫu'
+    >>> role_with_workplace("Thanh tra viên", "Thanh tra xã Mẫu")
+    'Thanh tra viên, Thanh tra xã Mẫu'
+    >>> role_with_workplace("Hội đồng TĐKT", "Hội đồng Thi đua - Khen thưởng xã Mẫu")
     'Hội đồng Thi đua - Khen thưởng xã Mẫu'
     """
     return place if title.removesuffix(" TĐKT") in place else f"{title}, {place}"
@@ -215,10 +227,10 @@ def is_clusters_choice(event: EventTold) -> bool:
     return is_nomination and (bool(event.documents) or event.by_meeting)
 
 
-def as_nominated(event: EventTold) -> str:
+def nomination_sentence(event: EventTold) -> str:
     """Return an event's sentence, without saying that a head nominated itself if its cluster did.
 
-    The event's own sentence stays, because hearing files seal findings that quote it.
+    The event's own sentence stays, because findings that quote it are frozen in hearing files.
     """
     return event.says.replace(" tự suy tôn)", ")") if is_clusters_choice(event) else event.says
 

@@ -1,6 +1,9 @@
-"""Events, verdicts, names and figures as parts of a sentence that has both languages.
+"""Format events, verdicts, names and numbers for messages in both Vietnamese and English.
 
-An event describes itself only in Vietnamese. Its English is its kind's name and its figures.
+`both(vi, en)` returns the Vietnamese string with the English attached; `english` looks a fixed text
+up in the catalogue. An event describes itself only in Vietnamese, so its English is the name of its
+type and its numbers. A verdict says which award a unit is eligible for. A "shipped" regulation
+comes with the program; the names in an office's own regulation are not translated.
 """
 
 from decimal import Decimal
@@ -18,7 +21,7 @@ from ledger.rulebook.total_line import TOTAL_LINE
 
 
 def award_label(rules: Regulation, code: str) -> str:
-    """Return an award's name in a cell; an office's own stays as it was typed."""
+    """Return an award's short name for tables; an office's own award is not translated."""
     label = rules.award_label(code)
     is_own = not rules.is_shipped and rules.award(code)
     return label if is_own else both(label, english(rules.award_name(code)))
@@ -30,14 +33,14 @@ def award_name(rules: Regulation, code: str) -> str:
     return name if not rules.is_shipped and rules.award(code) else both(name, english(name))
 
 
-def award_named(name: str) -> str:
+def translate_award_name(name: str) -> str:
     """Translate the name of a shipped award; any other name stays as it was typed."""
     return phrase(name) if name in AWARDS.values() else name
 
 
 def event_name(facts: Event) -> str:
     """Return what a sentence calls an event."""
-    return both(facts.called_in_short, english(facts.viet_name))
+    return both(facts.short_label, english(facts.viet_name))
 
 
 def with_others(name: str, others: int) -> str:
@@ -66,34 +69,38 @@ def signed_change(points: Decimal) -> str:
     return both(viet_signed(points), f"{points:+.2f}" if points else "0.00")
 
 
-def in_figures(count: int) -> str:
+def bilingual_number(count: int) -> str:
     """Return a whole number as each language writes it."""
     return both(viet_integer(count), str(count))
 
 
-def days_in_english(days: int) -> str:
+def bilingual_days(days: int) -> str:
     """Return a number of days: in Vietnamese the figure alone, in English with its noun."""
     return both(viet_integer(days), "1 day" if days == 1 else f"{days} days")
 
 
-def verdict_quoted(verdict: Verdict, names: Wording) -> str:
+def quote_verdict(verdict: Verdict, names: Wording) -> str:
     """Return a stored verdict: its points, its conclusion and the best award that it allows."""
     parts = [] if verdict.points is None else [f"{verdict.points:.2f} points"]
     if verdict.headline != "ELIGIBLE" or not verdict.award:
         headlines = HEADLINES if names is SHIPPED_WORDING else ANY_HEADLINES
         parts.append(english(headlines[verdict.headline]).lower())
     if verdict.award:
-        parts.append(f"eligible for {prefer_english(award_named(names.award(verdict.award)))}")
+        parts.append(
+            f"eligible for {prefer_english(translate_award_name(names.award(verdict.award)))}"
+        )
     return both(verdict.words(names), ", ".join(parts))
 
 
-def event_quoted(event: Event) -> str:
+def quote_event(event: Event) -> str:
     """Return an event's own sentence, with a shorter one in English."""
     facts, details = vars(event), []
     if facts.get("criterion") not in {None, TOTAL_LINE}:
         details.append(f"criterion {facts['criterion']}")
     if isinstance(event, EventOnAwards) and "level" in facts:
-        details.append(prefer_english(award_named(event.said.award(facts["level"]))))
+        details.append(
+            prefer_english(translate_award_name(event.display_names.award(facts["level"])))
+        )
     if isinstance(event, AwardDecided):
         details.append(event.outcome.lower())
     details += (

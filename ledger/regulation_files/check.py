@@ -11,28 +11,30 @@ from pydantic import ValidationError
 
 from ledger.kernel.values import viet
 from ledger.regulation_files.coherence import check_coherence
-from ledger.regulation_files.flaws import (
+from ledger.regulation_files.faults import (
     FaultList,
     RegulationFault,
     TooManyFaultsError,
     printable,
 )
-from ledger.regulation_files.shapes import add_refused, keys_of, sound_part
-from ledger.regulation_files.statements import ReadFile, read
-from ledger.regulation_files.worked_cases import CaseOutcome, work_case
+from ledger.regulation_files.toml_reader import ParsedToml, parse_toml
+from ledger.regulation_files.value_types import add_validation_errors, keys_of, valid_part_of_table
+from ledger.regulation_files.worked_cases import CaseOutcome, run_worked_case
 from ledger.rulebook.laws import undated_laws
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.validity import newer_law
-from ledger.rulebook.working_days import years
-from ledger.text.damage import damage_typed
+from ledger.rulebook.validity import newer_law_warnings
+from ledger.rulebook.working_days import verified_years
+from ledger.text.damage import typed_text_damage
 from ledger.text.decoding import decode
 from ledger.text.unreadable import UnreadableFile
 
-LARGEST = 1_000_000
+MAX_FILE_BYTES = 1_000_000
 """The largest file, in bytes."""
 _MOST_ROWS = {"clauses": 2_000, "cases": 500}
 _MOST_OTHER_ROWS = 50
-_SAVE = "hãy lưu lại với bảng mã UTF-8 (trong Notepad: «Lưu thành», chọn Encoding là UTF-8)"
+_SAVE_AS_UTF8_ADVICE = (
+    "hãy lưu lại với bảng mã UTF-8 (trong Notepad: «Lưu thành», chọn Encoding là UTF-8)"
+)
 _LISTS = frozenset(
     key for key, field in keys_of(Regulation).items() if get_origin(field.annotation) is tuple
 ) - {"ties", "tie_criteria"}
@@ -52,7 +54,7 @@ class CheckedRegulation(NamedTuple):
     cases: tuple[CaseOutcome, ...] = ()
 
     @property
-    def sound(self) -> bool:
+    def is_sound(self) -> bool:
         """Whether it can be issued."""
         return self.rules is not None and not self.faults
 
@@ -65,41 +67,48 @@ def check(raw: bytes | str) -> CheckedRegulation:
     """  # noqa: E501 — one line of output
     raw = raw.encode(errors="surrogatepass") if isinstance(raw, str) else raw
     faults = FaultList()
-    file = ReadFile({}, {})
+    file = ParsedToml({}, {})
     rules, outcomes, stop_notice = None, [], []
     text = _decode_file(raw, faults)
     try:
         if text.strip():
-            file = read(text.removeprefix("\ufeff"), _LISTS, faults)
+            file = parse_toml(text.removeprefix("\ufeff"), _LISTS, faults)
             _cut_to_limits(file.tables, faults)
-            tables = sound_part(Regulation, file.tables, (), faults)
+            tables = valid_part_of_table(Regulation, file.tables, (), faults)
             check_coherence(tables, faults)
-            if not faults.faults and (says := damage_typed(text)):
+            if not faults.faults and (says := typed_text_damage(text)):
                 faults.add(f"ghi chú trong tệp {says}")
             if all(fault.path[:1] == ("cases",) for fault in faults.faults):
                 rules = _build_regulation(file.tables, sha256(raw).hexdigest(), faults)
             for index, table in enumerate(tables.get("cases", ())):
-                if table is not None and (outcome := work_case(table, index, rules, faults)):
+                if table is not None and (outcome := run_worked_case(table, index, rules, faults)):
                     outcomes.append(outcome)
     except TooManyFaultsError:
         stop_notice = [
             RegulationFault("việc kiểm tra dừng ở đây; hãy sửa các chỗ trên rồi kiểm tra lại")
         ]
-    lines = ["", *text.removeprefix("\ufeff").split("\n")] if faults.faults else []
-    located_faults = [
-        fault._replace(line=fault.line or file.line_of(fault.path)) for fault in faults.faults
-    ]
-    quoted_faults = [
-        fault._replace(stands=printable("".join(lines[fault.line : fault.line + 1]).strip(), 100))
-        for fault in sorted(located_faults, key=lambda fault: fault.line)
-    ]
+    quoted_faults = _with_lines(faults.faults, file, text) if faults.faults else []
     notes = _notes(rules) if rules else ()
     return CheckedRegulation(text, rules, (*quoted_faults, *stop_notice), notes, tuple(outcomes))
 
 
+def _with_lines(
+    faults: list[RegulationFault], file: ParsedToml, text: str
+) -> list[RegulationFault]:
+    """Return the faults in the file's order, each with the number and text of its line."""
+    lines = dict(enumerate(text.removeprefix("\ufeff").split("\n"), start=1))
+    located_faults = (
+        fault._replace(line=fault.line or file.line_of(fault.path)) for fault in faults
+    )
+    return [
+        fault._replace(stands=printable(lines.get(fault.line, "").strip(), 100))
+        for fault in sorted(located_faults, key=lambda fault: fault.line)
+    ]
+
+
 def _decode_file(raw: bytes, faults: FaultList) -> str:
     """Return the text. Only UTF-8 is issued, but another encoding is read for its other faults."""
-    if len(raw) > LARGEST:
+    if len(raw) > MAX_FILE_BYTES:
         faults.add("tệp lớn hơn 1 MB; hãy bớt lời văn của các điều khoản")
         return ""
     if raw.startswith((b"PK\x03\x04", b"%PDF", b"\xd0\xcf\x11\xe0")):
@@ -108,13 +117,15 @@ def _decode_file(raw: bytes, faults: FaultList) -> str:
     try:
         text, old_page = decode(raw)
     except UnreadableFile as unreadable:
-        advice = unreadable.accepts if "phông" in unreadable.says else _SAVE
+        advice = unreadable.accepts if "phông" in unreadable.says else _SAVE_AS_UTF8_ADVICE
         faults.add(f"dòng {unreadable.line}: {unreadable.says}; {advice}")
         return ""
     if not text.strip():
         faults.add("tệp trống; hãy bắt đầu từ một quy định mẫu")
     elif old_page or b"\x00" in raw:
-        faults.add(f"tệp dùng bảng mã {'Windows-1258' if old_page else 'UTF-16'}; {_SAVE}")
+        faults.add(
+            f"tệp dùng bảng mã {'Windows-1258' if old_page else 'UTF-16'}; {_SAVE_AS_UTF8_ADVICE}"
+        )
     else:
         return raw.decode()  # with its BOM, which the digest covers
     return text
@@ -136,13 +147,13 @@ def _build_regulation(tables: dict[str, Any], digest: str, faults: FaultList) ->
     try:
         return Regulation(**tables, digest=digest)
     except ValidationError as invalid:
-        add_refused(invalid, (), faults)
+        add_validation_errors(invalid, (), faults)
         return None
 
 
 def _notes(rules: Regulation) -> tuple[str, ...]:
     """Return what the writer should know, although the file can be issued."""
-    notes = [*newer_law(rules), *undated_laws(rules)]
+    notes = [*newer_law_warnings(rules), *undated_laws(rules)]
     scale = rules.scale
     if not scale.bonus_inside and scale.highest is None and scale.total != "CRITERIA":
         notes.append(
@@ -150,7 +161,7 @@ def _notes(rules: Regulation) -> tuple[str, ...]:
             "Nếu văn bản cho tổng vượt thang, hãy ghi tổng điểm cao nhất."
         )
     if any(lead.working_days for lead in rules.leads):
-        last = max(years())
+        last = max(verified_years())
         if rules.valid_to is None or rules.valid_to.year > last:
             notes.append(
                 f"Ngày làm việc sau năm {last} chưa có lịch nghỉ chính thức trong chương trình: "

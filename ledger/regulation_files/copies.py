@@ -11,8 +11,8 @@ from typing import Any
 
 from ledger.kernel import patterns as re
 from ledger.kernel.topics import topics
-from ledger.regulation_files.shapes import SHIPPED_ONLY
-from ledger.regulation_files.writing import to_toml, toml_value
+from ledger.regulation_files.toml_writer import to_toml, toml_value
+from ledger.regulation_files.value_types import SHIPPED_ONLY
 from ledger.rulebook.regulation import Regulation
 
 
@@ -66,7 +66,7 @@ def _as_an_office_writes(rules: Regulation) -> dict[str, Any]:
     tables["paper"].pop("signer", None)  # a person's name, which could never be erased
     tables["paper"].pop("not_found", None)
     for clause in tables["clauses"]:
-        clause["cited"] = rules.cited(clause["id"])
+        clause["cited"] = rules.citation(clause["id"])
         topic_names = [name for name, topic in topics().items() if topic.clause == clause["id"]]
         clause["about"] = topic_names or None
     return {"id": rules.id, "paper": None} | tables

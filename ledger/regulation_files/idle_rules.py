@@ -2,13 +2,18 @@
 
 An example is a term of office for cluster heads in a regulation that has no heads. They are
 not faults, since the signed document may well contain them. The summary lists each of them.
+
+Awards form a ladder, down which «grounds» (shortcomings and conditions) lower a unit; a title
+that is held `beside` an award is off that ladder. `scoring.self`, `.review` and `.agreed` say
+which stages of scoring exist. A «lead» is a deadline in days before the year-end conference, and
+a «tariff» is a fixed deduction of points.
 """
 
 from collections.abc import Iterator
 
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import agrees_at_conference, has_meeting
-from ledger.rulebook.tariffs import REPORTS
+from ledger.rulebook.tariffs import REPORT_DUTIES
 
 _Lines = Iterator[tuple[str, str | None]]
 
@@ -83,7 +88,7 @@ def _of_steps(rules: Regulation) -> _Lines:
 
 
 def _of_tariffs(rules: Regulation) -> _Lines:
-    has_report_deadline = any(deadline.code in REPORTS for deadline in rules.deadlines)
+    has_report_deadline = any(deadline.code in REPORT_DUTIES for deadline in rules.deadlines)
     for row in rules.tariffs:
         if row.on == "LATE_REPORT" and not has_report_deadline:
             yield "Mức trừ do báo cáo chậm: quy định không đặt hạn cho báo cáo nào", row.clause

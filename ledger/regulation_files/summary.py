@@ -2,6 +2,7 @@
 
 Every regulation gives the same sections in the same order, so two can be laid side by side.
 `_SECTIONS` lists them. Each has a generator of sentences, paired with their clauses' ids.
+`_join_parts` drops falsy parts, so `condition and "text"` is an optional part of a sentence.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -12,7 +13,7 @@ from ledger.kernel.topics import clause_about, topics
 from ledger.kernel.values import viet, viet_day
 from ledger.regulation_files.idle_rules import idle_rules
 from ledger.rulebook.construction import with_symbol
-from ledger.rulebook.eligibility import exclusion
+from ledger.rulebook.eligibility import exclusion_phrase
 from ledger.rulebook.formulas import KINDS
 from ledger.rulebook.regulation import (
     DISCIPLINES,
@@ -34,12 +35,12 @@ from ledger.rulebook.regulation import (
 _Lines = Iterator[tuple[str, str | None]]
 """Sentences, each with the id of its clause."""
 
-_WHOSE = {
+_STAFF_CATEGORIES = {
     "CHIEFS": "người đứng đầu hoặc cấp phó",
     "LEADERS": "người giữ chức vụ lãnh đạo, quản lý",
     "ANYONE": "bất kỳ người nào của đơn vị",
 }
-PARTS = {
+TOPIC_GROUPS = {
     "cluster": "Tổ chức cụm, khối",
     "dispute": "Ý kiến khác nhau",
     "meeting": "Hội nghị",
@@ -99,22 +100,24 @@ class SummarySection(NamedTuple):
 
 
 def summary(rules: Regulation) -> tuple[SummarySection, ...]:
-    """Return what the ledger makes of a regulation.
+    """Return a regulation's rules, as the ledger applies them, in sections of sentences.
 
     >>> from ledger.rulebook.regulation import regulation
     >>> {section.key: section for section in summary(regulation())}["quorum"].lines[0].says
     'Cuộc họp của cụm, khối hợp lệ khi có ít nhất 2/3 số đơn vị thành viên dự'
     """
     sections = []
-    for key, title, sentences, follows in _SECTIONS:
-        lines = tuple(
-            SummaryLine(says[0].upper() + says[1:], None, clause)
-            if clause in {None, _BY_DEFAULT}
-            else SummaryLine(says[0].upper() + says[1:], clause, rules.cited(clause))
-            for says, clause in sentences(rules)
-        )
-        sections.append(SummarySection(key, title, lines, None if lines else follows))
+    for key, title, sentences, text_if_empty in _SECTIONS:
+        lines = tuple(_summary_line(rules, says, clause) for says, clause in sentences(rules))
+        sections.append(SummarySection(key, title, lines, silent=None if lines else text_if_empty))
     return tuple(sections)
+
+
+def _summary_line(rules: Regulation, says: str, clause: str | None) -> SummaryLine:
+    sentence = says[0].upper() + says[1:]
+    if clause in {None, _BY_DEFAULT}:
+        return SummaryLine(sentence, clause=None, cited=clause)
+    return SummaryLine(sentence, clause=clause, cited=rules.citation(clause))
 
 
 def level_name(rules: Regulation, code: str) -> str:
@@ -166,16 +169,17 @@ def _names(rules: Regulation) -> _Lines:
 
 
 def _scale(rules: Regulation) -> _Lines:
+    """Describe the full score, the caps on bonuses and penalties, and the total used to rank."""
     scale = rules.scale
 
-    def stating(key: str) -> str:
+    def clause_or_default(key: str) -> str:
+        # A regulation shipped with the program counts as stating every setting.
         return scale.clause if rules.is_shipped or key in scale.model_fields_set else _BY_DEFAULT
 
-    is_fixed = isinstance(scale.total, Decimal)
     total = f"{viet(scale.total)} điểm" if isinstance(scale.total, Decimal) else ""
     yield f"Thang điểm: {total or 'tổng điểm của từng bộ tiêu chí'}", scale.clause
     placement = "trong" if scale.bonus_inside else "ngoài"
-    yield f"Điểm thưởng nằm {placement} thang điểm", stating("bonus_inside")
+    yield f"Điểm thưởng nằm {placement} thang điểm", clause_or_default("bonus_inside")
     for label, limit in (
         ("Điểm thưởng do vượt chỉ tiêu", scale.surplus_highest),
         ("Điểm thưởng", scale.bonus_highest),
@@ -183,13 +187,13 @@ def _scale(rules: Regulation) -> _Lines:
     ):
         if limit is not None:
             yield f"{label} cộng lại không quá {viet(limit)} điểm", scale.clause
-    top = f"{viet(scale.highest)} điểm" if scale.highest else total if is_fixed else "thang điểm"
+    top = f"{viet(scale.highest)} điểm" if scale.highest else (total or "thang điểm")
     yield (
         f"Sau khi cộng thưởng và trừ điểm, tổng không dưới 0 và không quá {top}",
-        stating("highest"),
+        clause_or_default("highest"),
     )
-    when = "sau" if scale.ranked else "trước"
-    yield f"Xếp thứ tự theo tổng điểm {when} khi chặn ở mức cao nhất", stating("ranked")
+    when = "sau" if scale.ranked else "trước"  # units are ranked after, or before, the cap
+    yield f"Xếp thứ tự theo tổng điểm {when} khi chặn ở mức cao nhất", clause_or_default("ranked")
     if {*scale.leaf_types} != {*KINDS}:
         kinds = _join_parts((KINDS[kind] for kind in scale.leaf_types), ", ")
         yield f"Chỉ dùng các loại tiêu chí: {kinds}", scale.clause
@@ -199,18 +203,21 @@ def _scale(rules: Regulation) -> _Lines:
 
 
 def _scoring(rules: Regulation) -> _Lines:
-    stated_steps = {key.replace("agreed", "agree") for key in rules.scoring.model_fields_set}
+    """Say which scoring steps exist: self-score, head's review, agreement, council's decision."""
+    # The topics of the steps that the file sets explicitly; the others are the ledger's defaults.
+    stated_topics = {f"score.{key}" for key in rules.scoring.model_fields_set}
+    if "score.agreed" in stated_topics or rules.scoring.at_conference:
+        stated_topics.add("score.agree")
     venue = " tại hội nghị tổng kết" if rules.scoring.at_conference else ""
-    stated_steps |= {"agree"} if venue else set()
-    for has, step, topic in (
+    for has_step, step, topic in (
         (rules.scoring.self, "đơn vị tự chấm điểm", "score.self"),
         (rules.scoring.review, "cụm trưởng, khối trưởng rà soát điểm", "score.review"),
         (rules.scoring.agreed, f"cụm, khối họp thống nhất điểm{venue}", "score.agree"),
         (True, "Hội đồng quyết định điểm", "score.council"),
     ):
-        is_stated = rules.is_shipped or topic.partition(".")[2] in stated_steps
+        is_stated = rules.is_shipped or topic in stated_topics
         clause = rules.cite(clause_about(topic)) or (None if is_stated else _BY_DEFAULT)
-        yield (step, clause) if has else (f"Không có bước {step}", None)
+        yield (step, clause) if has_step else (f"Không có bước {step}", None)
     if not rules.scoring.review:
         yield f"Việc của cụm trưởng, khối trưởng do {rules.name_of('STANDING_BODY')} làm", None
 
@@ -239,33 +246,36 @@ def _share(rules: Regulation, share: ShareLimit | None) -> str | None:
 
 
 def _needs(rules: Regulation, award: AwardRule) -> Iterator[str]:
-    """Yield the titles that an award needs, and of its grades the lowest, which is enough."""
-    grades = [grade.code for grade in rules.grades if grade.code in award.needs]
+    """Yield an award's prerequisites: the lowest grade that suffices, then each required title."""
+    grades = [grade.code for grade in rules.grades if grade.code in award.needs]  # best first
     if grades:
-        above = " trở lên" if rules.grade_rank[grades[-1]] else ""
-        yield f"phải đạt {level_name(rules, grades[-1])}{above}"
-    yield from (f"phải đạt {level_name(rules, c)}" for c in award.needs if c not in grades)
+        lowest_grade = grades[-1]
+        or_higher = " trở lên" if rules.grade_rank[lowest_grade] > 0 else ""
+        yield f"phải đạt {level_name(rules, lowest_grade)}{or_higher}"
+    yield from (f"phải đạt {level_name(rules, code)}" for code in award.needs if code not in grades)
 
 
 def _ballot(award: AwardRule) -> str | None:
     """Return the share of votes, and whether the council must vote at all."""
-    must, percent = "BALLOT" in award.before, award.ballot_percent
-    if not (must or percent):
+    is_required, percent = "BALLOT" in award.before, award.ballot_percent
+    if not (is_required or percent):
         return None
     share = f"từ {_percent(percent)}" if percent else "quá nửa"
     law = f" ({award.ballot_law})" if award.ballot_law else ""
     says = f"Hội đồng bỏ phiếu {share} tổng số thành viên{law}"
-    return says if must else f"{says}, nhưng không bắt buộc bỏ phiếu"
+    return says if is_required else f"{says}, nhưng không bắt buộc bỏ phiếu"
 
 
 def _without_request(award: AwardRule) -> str:
-    if not award.at_discretion:
+    """Say how a unit gets an award that cannot be requested: by a downgrade, or by its rank."""
+    if not award.at_discretion:  # only an award without a threshold can be given by rank
         return "chỉ có khi bị hạ mức"
     by_rank = "xét theo thứ hạng cho đơn vị không có suất cao hơn"
     return by_rank if award.is_limited else f"có khi bị hạ mức; được giao số lượng thì {by_rank}"
 
 
 def _awards(rules: Regulation) -> _Lines:
+    """Describe each award: its threshold, quota, prerequisites, ballots, grantor and procedure."""
     for award in rules.awards:
         party = award.party_least and PARTY_LEVELS[award.party_least].lower()
         of_cluster = award.cluster_ballot_percent
@@ -317,9 +327,10 @@ def _ties(rules: Regulation) -> _Lines:
 def _effect(
     rules: Regulation, row: PartyRung | DisciplineRung | ShortcomingName | Condition
 ) -> str:
+    """Say what a circumstance does to a unit's award: exclude it, cap it or downgrade it."""
     return _join_parts(
         [
-            row.excludes and exclusion(rules),
+            row.excludes and exclusion_phrase(rules),
             row.ceiling and f"cao nhất là {level_name(rules, row.ceiling)}",
             isinstance(row, Condition) and row.steps and f"hạ {row.steps} mức",
         ]
@@ -336,14 +347,14 @@ def _party(rules: Regulation) -> _Lines:
 def _discipline(rules: Regulation) -> _Lines:
     for row in rules.discipline_forms:
         effect = _effect(rules, row) or "không tự làm đổi kết quả"
-        yield f"{_WHOSE[row.who]} bị {row.name}: {effect}", row.clause
+        yield f"{_STAFF_CATEGORIES[row.who]} bị {row.name}: {effect}", row.clause
     if rules.discipline_forms and {row.code for row in rules.discipline_forms} != {*DISCIPLINES}:
         yield "Hình thức kỷ luật không ghi ở đây thì theo hình thức nhẹ hơn gần nhất có ghi", None
 
 
 def _prosecution(rules: Regulation) -> _Lines:
     if rule := rules.prosecution:
-        effect = exclusion(rules)
+        effect = exclusion_phrase(rules)
         if rule.ceiling:
             effect = f"cao nhất là {level_name(rules, rule.ceiling)}"
         yield f"Có người bị {_join_parts(rule.stages.values(), ', ')}: {effect}", rule.clause
@@ -383,13 +394,15 @@ def _conditions(rules: Regulation) -> _Lines:
 
 
 def _tariffs(rules: Regulation) -> _Lines:
-    is_apart = any(row.on == "REMINDER" for row in rules.tariffs)
+    """Describe the standard deductions. A reminder without its own costs as a reprimand does."""
+    has_reminder_tariff = any(row.on == "REMINDER" for row in rules.tariffs)
+    reprimand = "mỗi văn bản phê bình" if has_reminder_tariff else "mỗi văn bản phê bình, nhắc nhở"
     for row in rules.tariffs:
         form = f" từ {DISCIPLINES[row.form]} trở lên" if row.form else ""
         ground = {
-            "REPRIMAND": "mỗi văn bản phê bình" if is_apart else "mỗi văn bản phê bình, nhắc nhở",
+            "REPRIMAND": reprimand,
             "REMINDER": "mỗi văn bản nhắc nhở",
-            "DISCIPLINE": f"{_WHOSE[row.who]} bị kỷ luật{form}",
+            "DISCIPLINE": f"{_STAFF_CATEGORIES[row.who]} bị kỷ luật{form}",
             "LATE_REPORT": f"báo cáo chậm từ {row.from_days or 1} ngày",
         }[row.on]
         yield f"{ground}: trừ {viet(abs(row.points))} điểm", row.clause
@@ -409,7 +422,8 @@ def _quorum(rules: Regulation) -> _Lines:
 
 
 def _council(rules: Regulation) -> _Lines:
-    if rule := rules.quorum if rules.is_shipped else rules.council:  # as in `share_needed`
+    rule = rules.quorum if rules.is_shipped else rules.council  # as in `share_needed`
+    if rule:
         share = f"{rule.present}/{rule.of} số thành viên"
         yield f"Cuộc họp của Hội đồng hợp lệ khi có ít nhất {share} dự", rule.clause
 
@@ -442,7 +456,8 @@ def _deadlines(rules: Regulation) -> _Lines:
 
 def _leads(rules: Regulation) -> _Lines:
     for row in rules.leads:
-        days = "ngày làm việc" if row.working_days else "ngày trọn" if row.clear_days else "ngày"
+        calendar_days = "ngày trọn" if row.clear_days else "ngày"
+        days = "ngày làm việc" if row.working_days else calendar_days
         yield f"{row.name}: chậm nhất {row.days} {days} trước hội nghị tổng kết", row.clause
 
 
@@ -455,19 +470,26 @@ def _by_hand(rules: Regulation) -> _Lines:
     yield from ((clause.text, clause.id) for clause in rules.clauses if clause.by_hand)
 
 
+def _topics_in(group: str) -> dict[str, str]:
+    """Return the Vietnamese subject of each topic in a group, by the topic's name."""
+    return {name: topic.says for name, topic in topics().items() if name.startswith(f"{group}.")}
+
+
 def _named_topics(rules: Regulation) -> _Lines:
-    for part, title in PARTS.items():
-        of_part = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
-        if subjects := [says for name, says in of_part.items() if rules.asks_for(name)]:
+    """List, by group, the topics that the regulation explicitly requires."""
+    for group, title in TOPIC_GROUPS.items():
+        if subjects := [says for name, says in _topics_in(group).items() if rules.asks_for(name)]:
             yield f"{title}: {_join_parts(subjects)}", None
 
 
 def _uncited_topics(rules: Regulation) -> _Lines:
-    for part, title in PARTS.items():
-        of_part = {name: t.says for name, t in topics().items() if name.startswith(f"{part}.")}
-        silent = [says for name, says in of_part.items() if not rules.cite(clause_about(name))]
-        if silent:
-            yield title if len(silent) == len(of_part) else f"{title}: {_join_parts(silent)}", None
+    """List, by group, the topics without a clause to cite; for a whole group, only its title."""
+    for group, title in TOPIC_GROUPS.items():
+        subjects = _topics_in(group)
+        gaps = [says for name, says in subjects.items() if not rules.cite(clause_about(name))]
+        if gaps:
+            is_whole_group = len(gaps) == len(subjects)
+            yield title if is_whole_group else f"{title}: {_join_parts(gaps)}", None
 
 
 _SECTIONS: tuple[tuple[str, str, Callable[[Regulation], _Lines], str | None], ...] = (

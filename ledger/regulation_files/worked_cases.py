@@ -3,7 +3,11 @@
 A case gives inputs and the answer (`expect`) that its author worked out by hand from the
 signed document, such as «6 of 9 members present is a quorum». Each kind of case calls the
 same pure rule that a season uses. Only the parts that a case expects are compared.
-Each `_Of…` model is the `expect` table of one kind. Grounds are sentences explaining an answer.
+Each kind has a model for its `expect` table. Grounds are sentences explaining an answer, and
+a fault is an error message with its path in the file. `says` is a case's description. A scorecard's
+total ("figures") is made of `base` (the criteria), `bonus` and `penalty`; with `reach`, the most
+that the unit's applicable criteria can give, `base` is rescaled. `places` are award quotas. A
+"lead" is a deadline counted back from the closing conference, and a "tariff" a fixed deduction.
 """
 
 from collections import Counter
@@ -17,9 +21,14 @@ from pydantic import Field, ValidationError
 
 from ledger.kernel.refusals import LedgerError, Path
 from ledger.kernel.values import Points, Value, viet, viet_day
-from ledger.regulation_files.flaws import FaultList, choices, nearest, quote_value
-from ledger.regulation_files.shapes import add_refused, sound_part
+from ledger.regulation_files.faults import (
+    FaultList,
+    closest_spelling,
+    describe_choices,
+    quote_value,
+)
 from ledger.regulation_files.summary import level_name
+from ledger.regulation_files.value_types import add_validation_errors, valid_part_of_table
 from ledger.rulebook.assessments import AssessmentRequest
 from ledger.rulebook.ballots import votes_needed
 from ledger.rulebook.case import Facts
@@ -31,13 +40,19 @@ from ledger.rulebook.deadlines import (
     reprimand_window,
     timeliness,
 )
-from ledger.rulebook.eligibility import ANY_HEADLINES, Headline, assess, grade_of, to_confirm
+from ledger.rulebook.eligibility import (
+    ANY_HEADLINES,
+    Headline,
+    assess,
+    conditions_to_confirm,
+    grade_of,
+)
 from ledger.rulebook.formulas import (
     Band,
     Counted,
+    FormulaInput,
     Graded,
     Measure,
-    Measured,
     Quantitative,
     rule_problems,
 )
@@ -45,13 +60,14 @@ from ledger.rulebook.leaf import OUTSIDE_BASE, Leaf
 from ledger.rulebook.placing import Entrant, fill_places, omitted_awards
 from ledger.rulebook.quorum import quorum
 from ledger.rulebook.regulation import DisciplineForm, Duty, Lead, Regulation
-from ledger.rulebook.scale import NOTHING, Scale
-from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
+from ledger.rulebook.scale import ZERO_POINTS, Scale
+from ledger.rulebook.tariffs import discipline_tariff, late_report_tariff, reprimand_tariff
 
 _Answer = dict[str, Any]
 _Faults = Iterator[tuple[str, Path]]
 _Count = Annotated[int, Field(ge=1)]
 _UNDECIDED = "undecided"
+_NO_SCORER = ""
 _MOST_UNITS = 100
 _TIMINGS = {
     "IN_TIME": "đúng hạn",
@@ -75,7 +91,7 @@ class CaseOutcome(NamedTuple):
 
     @property
     def failure(self) -> str:
-        """Return what to tell the writer of a case that does not come out."""
+        """Return what to tell the author of a case that fails."""
         grounds = f" ({'; '.join(self.grounds)})" if self.grounds else ""
         return (
             f"trường hợp tính thử {quote_value(self.says)} "
@@ -104,28 +120,40 @@ class WorkedCase(Value):
         raise NotImplementedError
 
 
-def _unknown(code: str | None, rows: Collection[Any], label: str, *path: str | int) -> _Faults:
+def _unknown_code_faults(
+    code: str | None, rows: Collection[Any], label: str, *path: str | int
+) -> _Faults:
     names_by_code = {row.code: row.name for row in rows}
     if code and code not in names_by_code:
-        yield f"quy định không có {label} {quote_value(code)}; {choices(code, names_by_code)}", path
+        yield (
+            (
+                f"quy định không có {label} {quote_value(code)}; "
+                f"{describe_choices(code, names_by_code)}"
+            ),
+            path,
+        )
 
 
 def _faults_of_facts(facts: AssessmentRequest, rules: Regulation, *path: str | int) -> _Faults:
-    yield from _unknown(facts.requested, rules.awards, "hình thức khen thưởng", *path, "requested")
-    yield from _unknown(facts.grade, rules.grades, "bậc xếp loại", *path, "grade")
+    yield from _unknown_code_faults(
+        facts.requested, rules.awards, "hình thức khen thưởng", *path, "requested"
+    )
+    yield from _unknown_code_faults(facts.grade, rules.grades, "bậc xếp loại", *path, "grade")
     for code in facts.conditions:
-        yield from _unknown(code, to_confirm(rules), "điều kiện", *path, "conditions")
-    yield from _scale_lacking(facts.scale, rules, *path)
+        yield from _unknown_code_faults(
+            code, conditions_to_confirm(rules), "điều kiện", *path, "conditions"
+        )
+    yield from _scale_faults(facts.scale, rules, *path)
 
 
-def _scale_lacking(scale: Decimal | None, rules: Regulation, *path: str | int) -> _Faults:
+def _scale_faults(scale: Decimal | None, rules: Regulation, *path: str | int) -> _Faults:
     if scale is None and rules.scale.total == "CRITERIA":
         yield 'thang điểm là tổng của bộ tiêu chí, nên phải ghi thêm như scale = "120.00"', path
     elif scale is not None and scale <= 0:
         yield "thang điểm phải lớn hơn 0", (*path, "scale")
 
 
-class _OfFacts(Value):
+class _ExpectedVerdict(Value):
     headline: Headline | None = None
     award: str | None = None
     grade: str | None = None
@@ -135,12 +163,16 @@ class _FactsCase(WorkedCase):
     """What one unit can get."""
 
     facts: AssessmentRequest
-    expect: _OfFacts
+    expect: _ExpectedVerdict
 
     def faults(self, rules: Regulation) -> _Faults:
         yield from _faults_of_facts(self.facts, rules, "facts")
-        yield from _unknown(self.expect.award, rules.awards, "hình thức", "expect", "award")
-        yield from _unknown(self.expect.grade, rules.grades, "bậc xếp loại", "expect", "grade")
+        yield from _unknown_code_faults(
+            self.expect.award, rules.awards, "hình thức", "expect", "award"
+        )
+        yield from _unknown_code_faults(
+            self.expect.grade, rules.grades, "bậc xếp loại", "expect", "grade"
+        )
         if self.expected().keys() - {"grade"} and not self.facts.requested:
             yield "chưa ghi đơn vị được đề nghị hình thức nào (requested)", ("facts",)
 
@@ -157,9 +189,9 @@ class _FactsCase(WorkedCase):
 
 
 class _Figures(Value):
-    base: Points = NOTHING
-    bonus: Points = NOTHING
-    penalty: Points = NOTHING
+    base: Points = ZERO_POINTS
+    bonus: Points = ZERO_POINTS
+    penalty: Points = ZERO_POINTS
     reach: Points | None = None
     scale: Points | None = None
 
@@ -183,15 +215,16 @@ class _Criterion(Value):
     type: Literal["per_occurrence", "graded", "bonus", "penalty"] | None = None
 
     def leaf(self) -> Leaf | None:
-        """Return it as a card has it, if it is counted or in bands."""
+        """Return it as a scorecard's criterion if it is counted or in bands, and else None."""
         if self.each is not None:
             kind = self.type or ("penalty" if self.each < 0 else "bonus")
-            counts = "per_occurrence" if kind == "graded" else kind
-            rule = Counted(kind=counts, each=self.each, start=self.start)
-            return Leaf(kind, self.max, "", rule=rule)
+            # `Counted` has no kind "graded"; `rule_problems` reports that mismatch to the author.
+            rule_kind = "per_occurrence" if kind == "graded" else kind
+            rule = Counted(kind=rule_kind, each=self.each, start=self.start)
+            return Leaf(kind, self.max, _NO_SCORER, rule=rule)
         if self.bands:
             kind = self.type or ("penalty" if any(b.points < 0 for b in self.bands) else "graded")
-            return Leaf(kind, self.max, "", rule=Graded(kind="graded", bands=self.bands))
+            return Leaf(kind, self.max, _NO_SCORER, rule=Graded(kind="graded", bands=self.bands))
         return None
 
     def parts(self) -> dict[str, Decimal]:
@@ -199,7 +232,7 @@ class _Criterion(Value):
         if leaf := self.leaf():
             measurement = self.result if self.each is None else str(self.count)
             part = leaf.type if leaf.type in OUTSIDE_BASE else "base"
-            return {part: leaf.resolve_points("", None, Measured("", measurement))[0]}
+            return {part: _formula_points(leaf, measurement)}
         rule = Quantitative(
             kind="quantitative",
             formula="LINEAR_CAPPED",
@@ -207,12 +240,18 @@ class _Criterion(Value):
             lower_is_better=self.lower_is_better or None,
             surplus_percent=self.surplus_percent,
         )
-        leaf = Leaf(rule.kind, self.max, "", rule=rule)
-        points, _ = leaf.resolve_points("", None, Measured("", self.result))
-        return {"base": min(points, self.max), "surplus": max(points - self.max, NOTHING)}
+        points = _formula_points(Leaf(rule.kind, self.max, _NO_SCORER, rule=rule), self.result)
+        return {"base": min(points, self.max), "surplus": max(points - self.max, ZERO_POINTS)}
 
 
-class _OfFigures(Value):
+def _formula_points(leaf: Leaf, measurement: str | None) -> Decimal:
+    """Compute a criterion's points by its formula; a case names neither criterion nor unit."""
+    formula_input = FormulaInput(unit="", entered=measurement)
+    points, _ = leaf.resolve_points(criterion="", points=None, measurement=formula_input)
+    return points
+
+
+class _ExpectedFigures(Value):
     total: Points | None = None
     base: Points | None = None
     bonus: Points | None = None
@@ -225,11 +264,13 @@ class _FiguresCase(WorkedCase):
 
     figures: _Figures = _Figures()
     criteria: tuple[_Criterion, ...] = ()
-    expect: _OfFigures
+    expect: _ExpectedFigures
 
     def faults(self, rules: Regulation) -> _Faults:
-        yield from _unknown(self.expect.grade, rules.grades, "bậc xếp loại", "expect", "grade")
-        yield from _scale_lacking(self.figures.scale, rules, "figures")
+        yield from _unknown_code_faults(
+            self.expect.grade, rules.grades, "bậc xếp loại", "expect", "grade"
+        )
+        yield from _scale_faults(self.figures.scale, rules, "figures")
         if self.figures.penalty > 0:
             yield 'điểm trừ viết là số âm, như "-1.25"', ("figures", "penalty")
         if self.figures.reach is not None and self.figures.reach <= 0:
@@ -248,7 +289,9 @@ class _FiguresCase(WorkedCase):
                 yield says, ("criteria", index)
 
     def run(self, rules: Regulation) -> _Answer:
-        sums = self.figures.model_dump(include={"base", "bonus", "penalty"}) | {"surplus": NOTHING}
+        sums = self.figures.model_dump(include={"base", "bonus", "penalty"}) | {
+            "surplus": ZERO_POINTS
+        }
         for criterion in self.criteria:
             for part, points in criterion.parts().items():
                 sums[part] += points
@@ -266,7 +309,7 @@ class _Season(Value):
     """If left out, a season that runs into the next calendar year is a school year."""
 
 
-class _OfDue(Value):
+class _ExpectedDue(Value):
     first: date | None = None
     last: date | None = None
     timing: Timing | None = None
@@ -280,11 +323,11 @@ class _DueCase(WorkedCase):
     season: _Season | None = None
     conference: date | None = None
     done_on: date | None = None
-    expect: _OfDue
+    expect: _ExpectedDue
 
     def faults(self, rules: Regulation) -> _Faults:
         rows = (*rules.deadlines, *rules.leads, *rules.windows)
-        yield from _unknown(self.due, rows, "thời hạn", "due")
+        yield from _unknown_code_faults(self.due, rows, "thời hạn", "due")
         leads = any(lead.code == self.due for lead in rules.leads)
         if leads and not self.conference:
             yield "chưa ghi ngày hội nghị tổng kết (conference)", ("due",)
@@ -292,9 +335,8 @@ class _DueCase(WorkedCase):
             yield "chưa ghi năm thi đua: season = { starts_on = …, ends_on = … }", ("due",)
         if self.season and self.season.ends_on < self.season.starts_on:
             yield "ngày cuối năm thi đua ở trước ngày đầu", ("season",)
-        if not self.done_on and (
-            self.due == "REPRIMANDS" or {"timing", "days"} & {*self.expected()}
-        ):
+        needs_day = self.due == "REPRIMANDS" or {"timing", "days"} & {*self.expected()}
+        if needs_day and not self.done_on:
             yield "chưa ghi ngày làm việc đó (done_on)", ("expect",)
 
     def run(self, rules: Regulation) -> _Answer:
@@ -323,7 +365,7 @@ class _Meeting(Value):
     council: bool = False
 
 
-class _OfMeeting(Value):
+class _ExpectedQuorum(Value):
     quorate: bool
 
 
@@ -331,7 +373,7 @@ class _MeetingCase(WorkedCase):
     """Whether enough members came."""
 
     meeting: _Meeting
-    expect: _OfMeeting
+    expect: _ExpectedQuorum
 
     def faults(self, rules: Regulation) -> _Faults:
         del rules
@@ -350,7 +392,7 @@ class _Ballot(Value):
     cluster: bool = False
 
 
-class _OfBallot(Value):
+class _ExpectedBallot(Value):
     passed: bool
 
 
@@ -358,10 +400,12 @@ class _BallotCase(WorkedCase):
     """Whether an award got enough votes."""
 
     ballot: _Ballot
-    expect: _OfBallot
+    expect: _ExpectedBallot
 
     def faults(self, rules: Regulation) -> _Faults:
-        yield from _unknown(self.ballot.award, rules.awards, "hình thức", "ballot", "award")
+        yield from _unknown_code_faults(
+            self.ballot.award, rules.awards, "hình thức", "ballot", "award"
+        )
 
     def run(self, rules: Regulation) -> _Answer:
         ballot = self.ballot
@@ -377,7 +421,7 @@ class _Charge(Value):
     chief: bool = False
 
 
-class _OfTariff(Value):
+class _ExpectedPenalty(Value):
     penalty: Points
 
 
@@ -385,19 +429,19 @@ class _TariffCase(WorkedCase):
     """What a reprimand, a discipline or a late report costs."""
 
     tariff: _Charge
-    expect: _OfTariff
+    expect: _ExpectedPenalty
 
     def run(self, rules: Regulation) -> _Answer:
         charge = self.tariff
         row = {
-            "REPRIMAND": for_reprimand(rules),
-            "REMINDER": for_reprimand(rules, "NHAC_NHO"),
-            "DISCIPLINE": for_discipline(
+            "REPRIMAND": reprimand_tariff(rules),
+            "REMINDER": reprimand_tariff(rules, "NHAC_NHO"),
+            "DISCIPLINE": discipline_tariff(
                 rules, charge.form, leader=charge.leader, chief=charge.chief
             ),
-            "LATE_REPORT": for_late_report(rules, charge.days),
+            "LATE_REPORT": late_report_tariff(rules, charge.days),
         }[charge.on]
-        return {"penalty": row.points if row else NOTHING}
+        return {"penalty": row.points if row else ZERO_POINTS}
 
 
 class _Unit(AssessmentRequest):
@@ -426,15 +470,17 @@ class _UnitsCase(WorkedCase):
             if codes[unit.code] > 1:
                 yield f"đơn vị {quote_value(unit.code)} ghi hai lần", ("units",)
         for code in self.places:
-            yield from _unknown(code, rules.awards, "hình thức", "places", code)
+            yield from _unknown_code_faults(code, rules.awards, "hình thức", "places", code)
         for code, units in self.expect.items():
             if code != _UNDECIDED:
                 levels = (*rules.awards, *rules.grades)
-                yield from _unknown(code, levels, "hình thức hay bậc xếp loại", "expect", code)
+                yield from _unknown_code_faults(
+                    code, levels, "hình thức hay bậc xếp loại", "expect", code
+                )
             for unit_code in (unit_code for unit_code in units if unit_code not in codes):
                 says = (
                     f"trường hợp này không có đơn vị {quote_value(unit_code)}; "
-                    f"{choices(unit_code, [*codes])}"
+                    f"{describe_choices(unit_code, [*codes])}"
                 )
                 yield says, ("expect", code)
 
@@ -443,11 +489,15 @@ class _UnitsCase(WorkedCase):
             Entrant(unit.code, unit.facts(), unit.women, unit.people, criteria=unit.criteria)
             for unit in self.units
         ]
-        no_requests = dict.fromkeys(omitted_awards(rules, self.places) if self.places else (), ())
+        # If the case gives quotas, no unit is put forward for the awards that they leave out.
+        awards_not_on_offer = omitted_awards(rules, self.places) if self.places else ()
+        no_requests = dict.fromkeys(awards_not_on_offer, ())
         placing = fill_places(entrants, rules, quotas=self.places, requests=no_requests)
         answer: dict[str, list[str]] = {code: [] for code in (*rules.rank, *rules.grade_rank)}
         for unit, grading in placing.grades.items():
-            answer.get(grading.grade or "", []).append(unit)
+            if (grade := grading.grade or "") in answer:
+                answer[grade].append(unit)
+        # Units `inside` hold a slot of the award; `contending` ones may yet get one.
         answer |= {code: [*places.inside] for code, places in placing.awards.items()}
         answer[_UNDECIDED] = [
             *{unit for places in placing.awards.values() for unit in places.contending}
@@ -468,34 +518,33 @@ _KINDS: Mapping[str, type[WorkedCase]] = {
 """The kinds of cases, by the key that tells them apart."""
 
 
-def work_case(
+def run_worked_case(
     table: Mapping[str, Any], index: int, rules: Regulation | None, faults: FaultList
 ) -> CaseOutcome | None:
     """Read the case at an index of `[[cases]]`, and run it; None if it or the rules are faulty."""
     case_path = ("cases", index)
-    keys = chain(table, (nearest(key, _KINDS) or "" for key in table))
-    kind = next((_KINDS[key] for key in keys if key in _KINDS), None)
+    kind = _kind_of_case(table)
     if kind is None:
-        if not faults.touches(*case_path):
+        if not faults.has_at_or_below(*case_path):
             faults.add(
                 f"trường hợp tính thử chưa có dữ kiện; cần một trong: {', '.join(_KINDS)}",
                 *case_path,
             )
         return None
-    sound_part(kind, table, case_path, faults)
+    valid_part_of_table(kind, table, case_path, faults)  # called for the faults that it adds
     if table.get("expect") == {}:
         faults.add("chưa ghi kết quả đúng của trường hợp tính thử", *case_path, "expect")
-    if rules is None or faults.touches(*case_path):
+    if rules is None or faults.has_at_or_below(*case_path):
         return None
     try:
         case = kind.model_validate(table)
         for says, path in case.faults(rules):
             faults.add(says, *case_path, *path)
-        if faults.touches(*case_path):
+        if faults.has_at_or_below(*case_path):
             return None
         full_answer = case.run(rules)
     except ValidationError as invalid:
-        add_refused(invalid, case_path, faults)
+        add_validation_errors(invalid, case_path, faults)
         return None
     except LedgerError as refused:
         faults.add(f"trường hợp tính thử không tính được: {refused.says}", *case_path)
@@ -511,18 +560,26 @@ def work_case(
     return outcome
 
 
+def _kind_of_case(table: Mapping[str, Any]) -> type[WorkedCase] | None:
+    """Return the model that one of a case's keys selects, failing that a misspelt key; or None."""
+    corrected_keys = (closest_spelling(key, _KINDS) or "" for key in table)
+    return next((_KINDS[key] for key in chain(table, corrected_keys) if key in _KINDS), None)
+
+
 def _in_words(answer: _Answer, rules: Regulation) -> str:
     return "; ".join(_part_in_words(key, value, rules) for key, value in answer.items())
 
 
 def _part_in_words(key: str, value: Any, rules: Regulation) -> str:  # noqa: ANN401 — a part of an answer
+    """Describe one entry of an answer in Vietnamese; its type shows which kind of case gave it."""
     match value:
-        case list():
+        case list():  # the units that get the award or grade `key`, or are tied
             label = "bằng điểm, chưa phân định" if key == _UNDECIDED else level_name(rules, key)
             says = f"{label}: {', '.join(value) or 'không đơn vị nào'}"
         case bool():
-            says = _YES_NO[key][not value]
-        case int():
+            yes, no = _YES_NO[key]
+            says = yes if value else no
+        case int():  # days late or early
             says = f"{value} ngày"
         case Decimal():
             says = (
@@ -530,9 +587,9 @@ def _part_in_words(key: str, value: Any, rules: Regulation) -> str:  # noqa: ANN
             )
         case date():
             says = f"{'từ' if key == 'first' else 'hạn cuối'} ngày {viet_day(value)}"
-        case None:
+        case None:  # the deadline has no such day
             says = "không có ngày nào"
-        case "":
+        case "":  # no award, or no grade
             says = "không được hình thức nào" if key == "award" else "chưa xếp loại được"
         case _:
             names = {"headline": ANY_HEADLINES, "timing": _TIMINGS}

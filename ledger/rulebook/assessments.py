@@ -24,7 +24,7 @@ from pydantic_core import PydanticCustomError
 from ledger.kernel import patterns as re
 from ledger.kernel.fields import Called
 from ledger.kernel.json_input import (
-    WHOLE,
+    WHOLE_OBJECT,
     FaultyInput,
     InputFault,
     JsonNumber,
@@ -35,7 +35,7 @@ from ledger.kernel.json_input import (
     printable_excerpt,
     read,
 )
-from ledger.kernel.values import MOST_POINTS, Code, Text, Value
+from ledger.kernel.values import MAX_POINTS, Code, Text, Value
 from ledger.rulebook.case import (
     Confirmation,
     DeferralException,
@@ -46,7 +46,14 @@ from ledger.rulebook.case import (
     Shortcoming,
     VerifiedMatter,
 )
-from ledger.rulebook.eligibility import Effect, Ground, Headline, assess, grade_of, to_confirm
+from ledger.rulebook.eligibility import (
+    Effect,
+    Ground,
+    Headline,
+    assess,
+    conditions_to_confirm,
+    grade_of,
+)
 from ledger.rulebook.raters import Rater
 from ledger.rulebook.regulation import (
     AnyAward,
@@ -78,7 +85,7 @@ def _parse_points(raw: object) -> Decimal:
         )
     elif len(raw.partition(".")[2]) > _TWO_DECIMALS:
         says = f"«{printable_excerpt(raw)}» có quá hai chữ số thập phân"
-    elif Decimal(raw) > MOST_POINTS:
+    elif Decimal(raw) > MAX_POINTS:
         says = f"«{printable_excerpt(raw)}» lớn hơn mọi thang điểm"
     else:
         return Decimal(raw)
@@ -94,6 +101,16 @@ def _require_one_of(raw: object, names_by_code: Mapping[str, str]) -> None:
         names = ", ".join(f"{code} ({name})" for code, name in names_by_code.items())
         choices = f"các giá trị được nhận: {names}" if names else "quy định không có mục này"
         raise _invalid(f"«{printable_excerpt(raw)}» không được nhận; {choices}")
+
+
+def _require_within_scale(points: Decimal, card_scale: Decimal | None, rules: Regulation) -> None:
+    """Refuse points above both the given scale and the regulation's cap on totals.
+
+    If neither is set, the limit is the regulation's full score, if that is a fixed number.
+    """
+    max_points = max(card_scale or 0, rules.scale.highest or 0) or rules.scale.total
+    if isinstance(max_points, Decimal) and points > max_points:
+        raise _invalid(f"«{points}» nằm ngoài khoảng từ 0 đến {max_points.normalize():f}")
 
 
 AssessedPoints = Annotated[
@@ -264,39 +281,38 @@ class AssessmentRequest(Value):
     @field_validator("requested", mode="before")
     @classmethod
     def _an_award_of_the_regulation(cls, code: object, info: ValidationInfo) -> object:
-        """Take only an award that can be requested; where there are grades, also none."""
+        """Require an award that can be requested, unless the request asks only for a grade."""
         rules = info.context
-        if isinstance(rules, Regulation) and not (rules.grades and code in ("", None)):
-            if code == "":
-                raise _invalid(_MISSING)
-            _require_one_of(code, {code: rules.award_name(code) for code in rules.requestable})
-        return None if code == "" else code
+        is_omitted = code == ""  # the field's default
+        if isinstance(rules, Regulation):
+            asks_only_for_grade = rules.grades and (is_omitted or code is None)
+            if not asks_only_for_grade:
+                if is_omitted:
+                    raise _invalid(_MISSING)
+                names = {award: rules.award_name(award) for award in rules.requestable}
+                _require_one_of(code, names)
+        return None if is_omitted else code
 
     @field_validator("scale", "points", "conditions", "grade")
     @classmethod
     def _under_the_regulation(cls, field_value: object, info: ValidationInfo) -> object:
+        """Check a field against the regulation, if one was passed as the validation context."""
         rules = info.context
         if not isinstance(rules, Regulation):
             return field_value
         match info.field_name, field_value:
             case "scale", None if rules.scale.total == "CRITERIA":
-                raise _invalid(_MISSING)
+                raise _invalid(_MISSING)  # each criteria set has its own total, so no default
             case "scale", 0:
                 raise _invalid("thang điểm phải lớn hơn 0")
             case "points", Decimal() as points:
-                card_scale = info.data.get("scale")
-                max_points = max(card_scale or 0, rules.scale.highest or 0) or rules.scale.total
-                if isinstance(max_points, Decimal) and points > max_points:
-                    raise _invalid(
-                        f"«{points}» nằm ngoài khoảng từ 0 đến {max_points.normalize():f}"
-                    )
+                _require_within_scale(points, info.data.get("scale"), rules)
             case "grade", str():
                 _require_one_of(field_value, {grade.code: grade.name for grade in rules.grades})
-            case "conditions", tuple() as codes:
+            case "conditions", tuple() as codes if codes:
+                names = {rule.code: rule.name for rule in conditions_to_confirm(rules)}
                 for code in codes:
-                    _require_one_of(
-                        code, {condition.code: condition.name for condition in to_confirm(rules)}
-                    )
+                    _require_one_of(code, names)
             case _:
                 pass
         return field_value
@@ -364,9 +380,9 @@ def assess_request(request: AssessmentRequest, under: Regulation | None = None) 
     verdict = assess(facts, rules)
     grading = grade_of(facts, rules) if rules.grades else None
     if grading and request.requested is None:
-        headline: Headline = (
-            "PENDING" if grading.pending else "ELIGIBLE" if grading.grade else "NOT_ELIGIBLE"
-        )
+        headline: Headline = "ELIGIBLE" if grading.grade else "NOT_ELIGIBLE"
+        if grading.pending:
+            headline = "PENDING"
         verdict = verdict._replace(headline=headline, findings=grading.findings)
     return AssessmentAnswer(
         headline=verdict.headline,
@@ -407,7 +423,9 @@ def assess_input(content: bytes, *, name: str = "-", under: Regulation | None = 
         text = content.decode("utf-8-sig")
     except UnicodeDecodeError as error:
         line = content.count(b"\n", 0, error.start) + 1
-        raise FaultyInput((InputFault(line, WHOLE, "không phải chữ mã hóa UTF-8"),)) from None
+        raise FaultyInput(
+            (InputFault(line, WHOLE_OBJECT, "không phải chữ mã hóa UTF-8"),)
+        ) from None
     is_lines = name.lower().endswith(_JSON_LINES_SUFFIXES) or is_json_lines(text)
     requests, faults = _parse_requests(text, under or regulation(), lines=is_lines)
     if faults:

@@ -17,8 +17,8 @@ from ledger.rulebook.regulation import AwardRule, Regulation, Step, regulation
 
 STANDARD = clause_about("award.standards")
 CONDITION = clause_about("award.conditions")
-STRUCTURE = clause_about("award.quota")
-DOSSIER = clause_about("award.file")
+QUOTA_CLAUSE = clause_about("award.quota")
+FILE_CLAUSE = clause_about("award.file")
 PROPOSAL = clause_about("award.propose")
 NOMINATION = clause_about("award.nominate")
 
@@ -60,7 +60,7 @@ class AwardCase(NamedTuple):
     `granted` is true for a grant that is not cancelled. `against_rules` holds the positions of
     commands that went against the eligibility verdict. A fact is None if nothing was recorded
     about it. `asks_for_file` is true if the annual guidance names documents or a deadline.
-    `over` is the number of units by which the cluster exceeds this award's quota.
+    `units_over_quota` is the number of units by which the cluster exceeds this award's quota.
 
     `lowered` means that the unit was nominated for a higher award and downgraded to this one
     (B.III.1.2-3), and `proposed_higher` that it was also proposed for that higher one.
@@ -79,18 +79,18 @@ class AwardCase(NamedTuple):
     asks_for_file: bool = False
     file: Literal["COMPLETE", "INCOMPLETE", "RETURNED"] | None = None
     file_late: bool = False
-    over: int = 0
+    units_over_quota: int = 0
     lowered: bool = False
     proposed_higher: bool = False
-    void: tuple[int, ...] = ()
+    voided_positions: tuple[int, ...] = ()
     """The positions of events that those verdicts depended on, and that were voided since."""
-    proposed_too: frozenset[str] = frozenset()
-    granted_too: frozenset[str] = frozenset()
+    proposed_awards: frozenset[str] = frozenset()
+    granted_awards: frozenset[str] = frozenset()
     """The awards of the same year that the unit is proposed for, and those that it was granted."""
     cluster_ballot_met: bool | None = None
-    outside: str | None = None
+    no_slot_reason: str | None = None
     """Why the unit's place in its cluster does not give it this award, in Vietnamese."""
-    unrecorded: Collection[str] = ()
+    unrecorded_steps: Collection[str] = ()
     """The codes of the steps that the ledger has for no unit of the cluster."""
     was_nominated: bool = False
 
@@ -103,20 +103,20 @@ class Contradiction(NamedTuple):
     says: str
     positions: tuple[int, ...] = ()
     serious: bool = True
-    """False if it only says that a step is not recorded."""
+    """False if it only reports a step that the ledger has for no unit of the cluster."""
 
 
-def not_recorded(codes: Collection[str], steps: dict[str, str] = STEP_NAMES) -> str:
+def describe_unrecorded_steps(codes: Collection[str], steps: dict[str, str] = STEP_NAMES) -> str:
     """Return the sentence that the ledger lacks some steps.
 
-    >>> not_recorded({"NOT_PROPOSED", "NOT_NOMINATED"})
+    >>> describe_unrecorded_steps({"NOT_PROPOSED", "NOT_NOMINATED"})
     'Chưa ghi nhận trong sổ: suy tôn, trình khen'
     """
     names = [name for code, name in steps.items() if code in codes]
     return phrase("Chưa ghi nhận trong sổ: {steps}", steps=names)
 
 
-def steps_asked(rules: Regulation, level: str) -> tuple[Step, ...]:
+def steps_for_award(rules: Regulation, level: str) -> tuple[Step, ...]:
     """Return the steps that people are reminded of for an award.
 
     Under the shipped regulations a council is offered all of them for every award.
@@ -127,10 +127,10 @@ def steps_asked(rules: Regulation, level: str) -> tuple[Step, ...]:
     return get_args(Step) if rules.is_shipped else award.before
 
 
-def void_grounds(positions: Iterable[int]) -> str:
+def describe_voided_grounds(positions: Iterable[int]) -> str:
     """Return a message suffix that names a verdict's voided events; empty if there are none.
 
-    >>> void_grounds([12])
+    >>> describe_voided_grounds([12])
     '; căn cứ ở sự kiện số 12 đã được tuyên bố ghi nhầm, nay không còn'
     """
     numbers = sorted(set(positions))
@@ -157,7 +157,10 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
         says = phrase("Quy định đang áp dụng không còn mức khen thưởng này")
         breaches.append(Contradiction("NOT_IN_REGULATION", CONDITION, says))
     if case.against_rules:
-        says = phrase("Kết quả xét điều kiện chưa cho mức này{void}", void=void_grounds(case.void))
+        says = phrase(
+            "Kết quả xét điều kiện chưa cho mức này{void}",
+            void=describe_voided_grounds(case.voided_positions),
+        )
         breaches.append(Contradiction("AGAINST_RULES", CONDITION, says, case.against_rules))
     if case.proposed or case.granted:
         if award:
@@ -170,30 +173,36 @@ def contradictions(case: AwardCase, rules: Regulation | None = None) -> tuple[Co
         breaches += _check_file(case)
     elif case.file_late:
         breaches.append(
-            Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn"))
+            Contradiction("FILE_LATE", FILE_CLAUSE, phrase("Hồ sơ gửi muộn so với hướng dẫn"))
         )
     states_share = award and award.cluster_ballot_percent and not rules.is_shipped
     if states_share and case.nominated and case.cluster_ballot_met is False:
         says = phrase("Được suy tôn khi cụm, khối bỏ phiếu không đủ số phiếu đồng ý")
         breaches.append(Contradiction("CLUSTER_BALLOT_UNMET", NOMINATION, says))
-    if case.over and (case.nominated or case.proposed or case.granted):
-        says = phrase("Cụm, khối vượt {count} đơn vị so với số lượng được giao", count=case.over)
-        breaches.append(Contradiction("OVER_QUOTA", STRUCTURE, says))
-    if award and case.outside and (case.nominated or case.proposed or case.granted):
-        breaches.append(Contradiction("OUTSIDE_PLACES", award.clause, case.outside))
+    if case.units_over_quota and (case.nominated or case.proposed or case.granted):
+        says = phrase(
+            "Cụm, khối vượt {count} đơn vị so với số lượng được giao", count=case.units_over_quota
+        )
+        breaches.append(Contradiction("OVER_QUOTA", QUOTA_CLAUSE, says))
+    if award and case.no_slot_reason and (case.nominated or case.proposed or case.granted):
+        breaches.append(Contradiction("OUTSIDE_PLACES", award.clause, case.no_slot_reason))
     award_clause = award.clause if award and not rules.is_shipped else None
     return tuple(
         breach._replace(
             clause=_clause_to_cite(breach.clause, award_clause, rules),
-            serious=breach.code not in case.unrecorded,
+            serious=breach.code not in case.unrecorded_steps,
         )
         for breach in breaches
     )
 
 
 def _clause_to_cite(clause: str | None, award_clause: str | None, rules: Regulation) -> str | None:
-    """Return the regulation's clause on exactly this topic, or else the award's own clause."""
-    if award_clause and isinstance(clause, ClauseAbout) and clause is not DOSSIER:
+    """Return the id of the clause to cite for a breach.
+
+    `award_clause`, if given, stands in where the regulation has no clause on exactly this topic,
+    except for breaches about the award file.
+    """
+    if award_clause and isinstance(clause, ClauseAbout) and clause is not FILE_CLAUSE:
         return rules.cite(clause) if rules.asks_for(clause.topic) else award_clause
     return rules.cite(clause)
 
@@ -231,12 +240,12 @@ def _check_steps(case: AwardCase, award: AwardRule) -> list[Contradiction]:
         breaches.append(Contradiction("NOT_PUBLISHED", STANDARD, says))
     if "NOMINATED" in award.before and not (case.nominated or case.lowered or case.was_nominated):
         says = phrase("Cụm, khối không suy tôn mức này")
-        if "NOT_NOMINATED" in case.unrecorded:
+        if "NOT_NOMINATED" in case.unrecorded_steps:
             says = phrase("Chưa ghi nhận việc cụm, khối suy tôn")
         breaches.append(Contradiction("NOT_NOMINATED", NOMINATION, says))
     if "PROPOSED" in award.before and case.granted and not (case.proposed or case.proposed_higher):
         says = phrase("Được tặng mà không có đề nghị đang có giá trị cho mức này")
-        if "NOT_PROPOSED" in case.unrecorded:
+        if "NOT_PROPOSED" in case.unrecorded_steps:
             says = phrase("Chưa ghi nhận việc trình khen")
         breaches.append(Contradiction("NOT_PROPOSED", PROPOSAL, says))
     return breaches
@@ -246,7 +255,9 @@ def _check_needed_titles(
     case: AwardCase, award: AwardRule, rules: Regulation
 ) -> list[Contradiction]:
     """Report required titles that the unit lacks; required grades are left to the verdict."""
-    held_awards = case.granted_too if case.granted else case.granted_too | case.proposed_too
+    held_awards = (
+        case.granted_awards if case.granted else case.granted_awards | case.proposed_awards
+    )
     lacking = [rules.award_name(c) for c in award.needs if rules.award(c) and c not in held_awards]
     if not lacking:
         return []
@@ -263,18 +274,18 @@ def _check_file(case: AwardCase) -> list[Contradiction]:
     breaches = []
     if case.file is None and case.asks_for_file:
         says = phrase(
-            "Chưa ghi nhận hồ sơ theo hướng dẫn hằng năm" if "NO_FILE" in case.unrecorded
+            "Chưa ghi nhận hồ sơ theo hướng dẫn hằng năm" if "NO_FILE" in case.unrecorded_steps
             else "Chưa nhận hồ sơ theo hướng dẫn hằng năm"
         )  # fmt: skip
-        breaches.append(Contradiction("NO_FILE", DOSSIER, says))
+        breaches.append(Contradiction("NO_FILE", FILE_CLAUSE, says))
     if case.file == "INCOMPLETE":
         breaches.append(
-            Contradiction("FILE_INCOMPLETE", DOSSIER, phrase("Hồ sơ chưa đủ theo hướng dẫn"))
+            Contradiction("FILE_INCOMPLETE", FILE_CLAUSE, phrase("Hồ sơ chưa đủ theo hướng dẫn"))
         )
     if case.file == "RETURNED":
-        breaches.append(Contradiction("FILE_RETURNED", DOSSIER, phrase("Hồ sơ đã bị trả lại")))
+        breaches.append(Contradiction("FILE_RETURNED", FILE_CLAUSE, phrase("Hồ sơ đã bị trả lại")))
     if case.file_late:
         breaches.append(
-            Contradiction("FILE_LATE", DOSSIER, phrase("Hồ sơ gửi muộn so với hướng dẫn"))
+            Contradiction("FILE_LATE", FILE_CLAUSE, phrase("Hồ sơ gửi muộn so với hướng dẫn"))
         )
     return breaches

@@ -34,10 +34,10 @@ def is_unregulated(level: str, rules: Regulation | None, *, of_cluster: bool = F
     return not award.ballot_percent and "BALLOT" not in award.before
 
 
-def counts_said(counts: Mapping[str, int | None]) -> str:
+def describe_vote_counts(counts: Mapping[str, int | None]) -> str:
     """Return the figures of a ballot, each in its phrase, without those that were not given.
 
-    >>> counts_said({"{} đồng ý": 8, "{} không đồng ý": 0, "{} phiếu trắng": None})
+    >>> describe_vote_counts({"{} đồng ý": 8, "{} không đồng ý": 0, "{} phiếu trắng": None})
     '8 đồng ý, 0 không đồng ý'
     """
     return ", ".join(says.format(count) for says, count in counts.items() if count is not None)

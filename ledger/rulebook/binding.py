@@ -3,7 +3,7 @@
 Such a fact is called a binding (gắn theo thời gian): a subject (`what`) with a first and a last
 day, both included. Roles, leadership terms, coverages and standing bodies are bindings too. A
 binding without a last day continues until a command ends it. If it was never true, it is not ended
-but declared entered in error. `Names` tracks in a similar way how something was renamed.
+but declared entered in error. `NameHistory` tracks in a similar way how something was renamed.
 """
 
 from collections.abc import Hashable, Iterator
@@ -18,7 +18,7 @@ from ledger.kernel.values import viet_day
 
 @dataclass(frozen=True, slots=True)
 class Binding[What: Hashable]:
-    """One binding; `ended` when an act cut it short rather than its own last day."""
+    """One binding; `ended` is true if a command cut it short after it was recorded."""
 
     what: What
     from_day: date
@@ -50,14 +50,14 @@ class Bindings[What: Hashable]:
         return iter(self.rows)
 
     def on(self, day: date) -> tuple[What, ...]:
-        """Return the bindings in effect on a day, earliest first."""
+        """Return the subjects of the bindings in effect on a day, in the order of recording."""
         return tuple(b.what for b in self.rows if b.covers(day))
 
-    def bound(self, subject: What, from_day: date, to_day: date | None) -> Bindings[What]:
+    def with_binding(self, subject: What, from_day: date, to_day: date | None) -> Bindings[What]:
         """Return a copy with one more binding."""
         return Bindings((*self.rows, Binding(subject, from_day, to_day)))
 
-    def cut(self, subject: What, to_day: date) -> Bindings[What]:
+    def with_end_on(self, subject: What, to_day: date) -> Bindings[What]:
         """Return a copy in which the bindings of `subject` that cover a day end on that day."""
         return Bindings(
             tuple(
@@ -68,7 +68,7 @@ class Bindings[What: Hashable]:
             )
         )
 
-    def cut_before(self, subject: What, day: date) -> Bindings[What]:
+    def with_end_before(self, subject: What, day: date) -> Bindings[What]:
         """End the binding of `subject` just before a day it covers; drop it if it began then."""
         return Bindings(
             tuple(
@@ -80,7 +80,9 @@ class Bindings[What: Hashable]:
             )
         )
 
-    def clash(self, subject: What, from_day: date, to_day: date | None) -> Binding[What] | None:
+    def overlapping(
+        self, subject: What, from_day: date, to_day: date | None
+    ) -> Binding[What] | None:
         """Return a binding of the same subject that overlaps this period, or None."""
         return next(
             (b for b in self.rows if b.what == subject and b.overlaps(from_day, to_day)), None
@@ -95,7 +97,7 @@ class Bindings[What: Hashable]:
 
 
 @dataclass(frozen=True, slots=True)
-class Names:
+class NameHistory:
     """The names something bore, each with its first day, latest last."""
 
     rows: tuple[tuple[date, str], ...] = ()
@@ -104,7 +106,7 @@ class Names:
         return bool(self.rows)
 
     def on(self, day: date) -> str:
-        """Return the name on a day; before the first day, the first."""
+        """Return the name on a day; for a day before all names, the earliest one."""
         borne = [name for since, name in self.rows if since <= day]
         return borne[-1] if borne else next((name for _, name in self.rows), "")
 
@@ -113,19 +115,21 @@ class Names:
         """Return the latest name; empty if there is none."""
         return self.rows[-1][1] if self.rows else ""
 
-    def borne(self, name: str, from_day: date) -> Names:
+    def with_name(self, name: str, from_day: date) -> NameHistory:
         """Return a copy with a new latest name."""
-        return Names((*self.rows, (from_day, name)))
+        return NameHistory((*self.rows, (from_day, name)))
 
-    def borne_before(self, name: str, from_day: date) -> Names:
+    def with_original_name(self, name: str, from_day: date) -> NameHistory:
         """Return a copy with an original name that became known only after later ones."""
-        return Names(((from_day, name), *(row for row in self.rows if row[0] > from_day)))
+        return NameHistory(((from_day, name), *(row for row in self.rows if row[0] > from_day)))
 
-    def respelt(self, name: str, from_day: date) -> Names:
+    def with_spelling(self, name: str, from_day: date) -> NameHistory:
         """Return a copy with another spelling of the name that begins on a day."""
-        return Names(tuple((since, name if since == from_day else n) for since, n in self.rows))
+        return NameHistory(
+            tuple((since, name if since == from_day else n) for since, n in self.rows)
+        )
 
-    def must_move(
+    def check_renaming(
         self, name: str, from_day: date, *, under: str | None, named_at: int | None = None
     ) -> None:
         """Raise Refused if a new name equals the current one, or does not begin after it.
@@ -151,7 +155,7 @@ def _misspelt(named_at: int | None) -> str:
     return f"; nếu tên cũ ghi sai ngay từ đầu thì «Sửa tên viết sai» ở sự kiện số {named_at}"
 
 
-def in_order(
+def require_days_in_order(
     from_day: date, to_day: date | None, *, under: str | None, field: str = "to_day"
 ) -> None:
     """Refuse days that end before they begin."""

@@ -85,7 +85,7 @@ class Confirmation(NamedTuple):
     positions: Positions = ()
 
 
-class Beyond(NamedTuple):
+class BeyondGradeQuota(NamedTuple):
     """The unit misses a grade's quota of `number` units, or is `tied` for the last slot."""
 
     grade: str
@@ -130,4 +130,4 @@ class Facts(NamedTuple):
     must_confirm: bool = False
     holds: tuple[str, ...] = ()
     lacks: tuple[str, ...] = ()
-    beyond: tuple[Beyond, ...] = ()
+    beyond: tuple[BeyondGradeQuota, ...] = ()

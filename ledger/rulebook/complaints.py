@@ -19,7 +19,7 @@ from typing import Literal, NamedTuple
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
-from ledger.rulebook.working_days import after_working_days, certain, next_working_day
+from ledger.rulebook.working_days import after_working_days, is_schedule_verified, next_working_day
 
 Instance = Literal["FIRST", "SECOND"]
 INSTANCES: dict[Instance, str] = {"FIRST": "lần đầu", "SECOND": "lần hai"}
@@ -95,7 +95,7 @@ class Course:
     sent_on: date | None = None
 
     @property
-    def ordinary(self) -> date | None:
+    def ordinary_due(self) -> date | None:
         """Return the last day of a settlement that is not complex; None before acceptance."""
         if self.accepted_on is None:
             return None
@@ -103,9 +103,9 @@ class Course:
         return next_working_day(self.accepted_on + timedelta(days=days))
 
     @property
-    def complex(self) -> bool:
+    def is_complex(self) -> bool:
         """Return whether the longer deadline applies: declared before the ordinary one ended."""
-        last = self.ordinary
+        last = self.ordinary_due
         return self.complex_from is not None and (last is None or self.complex_from <= last)
 
 
@@ -132,6 +132,7 @@ class Clock(NamedTuple):
 
     def words(self) -> str:
         """Return the clock in plain words."""
+        late = both(f" {self.days_late} ngày", f" (days late: {self.days_late})")
         return phrase(
             "{clock} {instance}: {length} ({law}), hạn {due}{moved}: {state}{late}{schedule}",
             clock=phrase(CLOCKS[self.kind]),
@@ -143,9 +144,7 @@ class Clock(NamedTuple):
             due=self.due,
             moved=phrase(", lùi sang ngày làm việc tiếp theo") if self.due != self.ends else "",
             state=phrase(STATES[self.state]),
-            late=both(f" {self.days_late} ngày", f" (days late: {self.days_late})")
-            if self.days_late
-            else "",
+            late=late if self.days_late else "",
             schedule="" if self.certain else phrase("; chưa có lịch nghỉ chính thức để đối chiếu"),
         )
 
@@ -153,7 +152,7 @@ class Clock(NamedTuple):
 def clocks(
     known_on: date, courses: Sequence[Course], *, on: date, withdrawn_on: date | None = None
 ) -> tuple[Clock, ...]:
-    """Return the deadlines of a complaint with their states at the end of a day, by first day.
+    """Return a complaint's deadlines that have started by the day `on`, with their states then.
 
     `known_on` is the day the decision complained of was received or known.
     """
@@ -165,14 +164,12 @@ def clocks(
             working = kind == "SEND"
             last = after_working_days(starts, length) if working else starts + _days(length)
             due = next_working_day(last)
-            state, days_late = _state(
-                due, done_on if done_on and done_on <= on else None, on, stopped_on
-            )
+            done_by_then = done_on if done_on and done_on <= on else None
+            state, days_late = _state(due, done_by_then, on, stopped_on)
             all_clocks.append(
                 Clock(
                     kind, course.instance, law, starts, length, working, last, due,
-                    done_on if done_on and done_on <= on else None, state, days_late,
-                    certain(starts, due),
+                    done_by_then, state, days_late, is_schedule_verified(starts, due),
                 )
             )  # fmt: skip
     return tuple(clock for clock in all_clocks if clock.starts <= on)
@@ -194,7 +191,7 @@ def _clock_terms(
             answered_on,
         )
     if course.accepted_on is not None:
-        days = SETTLE_DAYS[course.instance, course.complex]
+        days = SETTLE_DAYS[course.instance, course.is_complex]
         yield (
             "SETTLE",
             _SETTLE_ARTICLE[course.instance],
@@ -227,7 +224,7 @@ def shortfalls(courses: Sequence[Course]) -> tuple[tuple[Instance, Shortfall], .
             flaws.append((course.instance, "NO_DIALOGUE"))
         if course.decided_on is not None and course.settled_by in settlers:
             flaws.append((course.instance, "SAME_SETTLER"))
-        if course.complex_from is not None and not course.complex:
+        if course.complex_from is not None and not course.is_complex:
             flaws.append((course.instance, "ORDINARY_AFTER_ALL"))
         if course.settled_by:
             settlers.append(course.settled_by)

@@ -1,18 +1,21 @@
-"""Deadlines (thời hạn): computing due dates. A missed one is a finding, never a refusal.
+"""Compute due dates (thời hạn). A missed deadline is reported, but never refuses a command.
 
-"Trong quý I" includes the last day of the quarter. "Trước ngày X" does not include X; an act on X
-itself is reported as done on the boundary day (R-06). Days before the conference are calendar days
-without the day of the conference (R-13, R-14). All days are effective dates in Vietnam; no function
-here reads the clock. Where the regulation sets no day, the answer is None.
+"Trong quý I" (in the first quarter) includes the quarter's last day. "Trước ngày X" (before X) does
+not include X; an act on X itself is reported as done on the boundary day (R-06). Days before the
+conference exclude its own day, and are calendar days by default (R-13, R-14). All are effective
+dates in Vietnam; no function here reads the clock. Where the regulation sets no day, the answer is
+None. A season is a year of competition, which may be a school year. Ids such as C.3-2 cite clauses
+of the official guidance, and those such as R-06 cite this project's interpretations of it.
 """
 
 from calendar import monthrange
+from collections.abc import Iterator
 from datetime import date, timedelta
 from typing import Literal, NamedTuple
 
 from ledger.kernel.values import ONE_DAY
 from ledger.rulebook.regulation import DayOfYear, Deadline, Duty, Lead, Regulation
-from ledger.rulebook.working_days import before_working_days, certain
+from ledger.rulebook.working_days import before_working_days, is_schedule_verified
 
 Timing = Literal["IN_TIME", "ON_BOUNDARY_DAY", "TOO_EARLY", "LATE", "SPECIAL"]
 """Whether an act was in time; TOO_EARLY is only possible if there is a first day.
@@ -22,7 +25,7 @@ SPECIAL: after the last day, but within the later one that special cases have.
 
 
 class Due(NamedTuple):
-    """A due day: the last day in time, and the day that is still no lateness (the boundary day).
+    """A deadline: the last day in time, and the last that is not reported late (`boundary`).
 
     The two differ only where the clause says "trước ngày". `opens` is the first day of a window,
     `special` the last day for special cases. `certain` is False where working days were counted in
@@ -69,18 +72,26 @@ def due_in_season(
         return None
     counts_from_start = school and regulation.year.days == "FROM_START"
     start = first if counts_from_start else date(first.year, 1, 1)
-    years = 1 if counts_from_start else last.year - first.year + 1
-    if deadline.after_season:
-        later = (_in_year(deadline, _month_after(start, 12 * n)) for n in range(years + 2))
-        return next((when for when in later if when.boundary > last), None)
-    days = [_in_year(deadline, _month_after(start, 12 * n)) for n in range(years)]
-    in_season = [when for when in days if first <= when.last and when.boundary <= last]
+    year_count = 1 if counts_from_start else last.year - first.year + 1
+    if deadline.after_season:  # the first occurrence after the season, so look two years further
+        occurrences = _yearly_occurrences(deadline, start, year_count + 2)
+        return next((due for due in occurrences if due.boundary > last), None)
+    usual_dues = [*_yearly_occurrences(deadline, start, year_count)]
+    in_season = [due for due in usual_dues if first <= due.last and due.boundary <= last]
     if duty not in _CLOSING:
         return in_season[0] if in_season else None
     if in_season:
         return in_season[-1]
-    early = days[-1].boundary - last
-    return Due(deadline.clause, days[-1].last - early, last)
+    # Move the usual deadline back, so that its boundary day is the season's last day.
+    usual_due = usual_dues[-1]
+    overrun = usual_due.boundary - last
+    return Due(deadline.clause, last=usual_due.last - overrun, boundary=last)
+
+
+def _yearly_occurrences(deadline: Deadline, start: date, year_count: int) -> Iterator[Due]:
+    """Yield a deadline's days in each of `year_count` successive years from `start`."""
+    for year in range(year_count):
+        yield _in_year(deadline, _month_after(start, 12 * year))
 
 
 def _in_year(deadline: Deadline, starts: date) -> Due:
@@ -92,14 +103,14 @@ def _in_year(deadline: Deadline, starts: date) -> Due:
     def day_of(month_day: Deadline | DayOfYear, years: int = 0) -> date:
         return _in_month(_month_after(starts, 12 * years + month_day.month - 1), month_day.day)
 
-    day, opens, special = day_of(deadline), deadline.opens, deadline.special
-    return Due(
-        deadline.clause,
-        day if deadline.inclusive else day - ONE_DAY,
-        day,
-        day_of(opens, -1 if day_of(opens) > day else 0) if opens else None,
-        day_of(special, 1 if day_of(special) < day else 0) if special else None,
-    )
+    boundary = day_of(deadline)
+    last = boundary if deadline.inclusive else boundary - ONE_DAY
+    first_day = special_day = None
+    if opens := deadline.opens:
+        first_day = day_of(opens, years=-1 if day_of(opens) > boundary else 0)
+    if special := deadline.special:
+        special_day = day_of(special, years=1 if day_of(special) < boundary else 0)
+    return Due(deadline.clause, last, boundary, opens=first_day, special=special_day)
 
 
 def yearly_day(day: date, first: date, last: date) -> date | None:
@@ -133,8 +144,9 @@ def due_before(lead: Lead, *, conference: date, regulation: Regulation) -> Due |
         return None
     if before.working_days:
         day = before_working_days(conference, before.days)
-        return Due(before.clause, day, day, certain=certain(day, conference))
-    day = conference - timedelta(days=before.days + before.clear_days)
+        return Due(before.clause, day, day, certain=is_schedule_verified(day, conference))
+    # "Clear days" are whole days between the two dates, so neither date counts.
+    day = conference - timedelta(days=before.days + 1 if before.clear_days else before.days)
     return Due(before.clause, day, day)
 
 
@@ -147,24 +159,24 @@ def reprimand_window(month: date, regulation: Regulation) -> Due | None:
         return None
     window = regulation.windows[0]
     last = month.replace(day=window.last_day)
-    return Due(window.clause, last, last, month.replace(day=window.first_day))
+    return Due(window.clause, last, boundary=last, opens=month.replace(day=window.first_day))
 
 
 def in_batch_of(month: str, issued_on: date, regulation: Regulation) -> bool:
     """Return whether a reprimand belongs in the batch of a month, such as 2024-11 (C.3-2).
 
-    It does if it was issued in that month, or after the previous month's window for sending had
-    opened. If the regulation sets no window, any batch may contain any document.
+    It does if it was issued from the first day of the previous month's window for sending to the
+    end of this month. If the regulation sets no window, any batch may contain any document.
     """
     first = date.fromisoformat(f"{month}-01")
     previous_window = reprimand_window(_month_after(first, -1), regulation)
-    return previous_window is None or (previous_window.opens or first) <= issued_on < _month_after(
-        first, 1
-    )
+    if previous_window is None:
+        return True
+    return (previous_window.opens or first) <= issued_on < _month_after(first, 1)
 
 
 def reprimand_months(first: date, last: date) -> tuple[date, ...]:
-    """Return the first day of each month that has a batch due between two days (C.3-2, R-28).
+    """Return the first day of every month from that of `first` to that of `last` (C.3-2, R-28).
 
     >>> [str(m) for m in reprimand_months(date(2024, 11, 3), date(2025, 1, 2))]
     ['2024-11-01', '2024-12-01', '2025-01-01']

@@ -1,7 +1,8 @@
-"""Delegation (ủy quyền): what a Head delegated to a Deputy, in writing and for a time.
+"""Delegation (ủy quyền): the work that a cluster's Head lets a Deputy do in the Head's place.
 
-A.II.2.2: «Thay mặt Cụm, khối trưởng giải quyết một số công việc khi Cụm, khối trưởng ủy quyền.» Our
-reading (R-03): it names its scope and its period, and it lapses when either unit loses its role.
+Clause A.II.2.2 says: «Thay mặt Cụm, khối trưởng giải quyết một số công việc khi Cụm, khối trưởng ủy
+quyền.» As we read it (R-03), a delegation is in writing, names its scope and its period, and lapses
+when either unit loses its role. `Bindings` stores each delegation (`what`) with its period.
 """
 
 from dataclasses import dataclass, field
@@ -11,12 +12,12 @@ from typing import NamedTuple
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
-from ledger.rulebook.binding import Bindings, in_order
+from ledger.rulebook.binding import Bindings, require_days_in_order
 
 DELEGATION = clause_about("cluster.delegation")
 
 
-class Delegated(NamedTuple):
+class Delegation(NamedTuple):
     """One delegation, by the position of the event that granted it."""
 
     position: int
@@ -36,18 +37,18 @@ class Delegated(NamedTuple):
 class Delegations:
     """All delegations of a cluster."""
 
-    rows: Bindings[Delegated] = field(default_factory=Bindings)
+    rows: Bindings[Delegation] = field(default_factory=Bindings)
 
-    def bound(self, delegation: Delegated, from_day: date, to_day: date) -> Delegations:
+    def with_delegation(self, delegation: Delegation, from_day: date, to_day: date) -> Delegations:
         """Return a copy with one more delegation."""
-        return Delegations(self.rows.bound(delegation, from_day, to_day))
+        return Delegations(self.rows.with_binding(delegation, from_day, to_day))
 
-    def cut(self, position: int, to_day: date) -> Delegations:
+    def with_end_on(self, position: int, to_day: date) -> Delegations:
         """Return a copy in which the delegation granted at a position, if any, ends on a day."""
         matches = [b.what for b in self.rows if b.what.position == position]
-        return Delegations(self.rows.cut(matches[0], to_day)) if matches else self
+        return Delegations(self.rows.with_end_on(matches[0], to_day)) if matches else self
 
-    def running(self, position: int, to_day: date) -> Delegated:
+    def running(self, position: int, to_day: date) -> Delegation:
         """Return the delegation granted at `position`, if it continues after `to_day`.
 
         Raises Refused if it does not.
@@ -63,7 +64,7 @@ class Delegations:
         )
 
 
-def in_writing(
+def require_written_delegation(
     scope: str | None, from_day: date, to_day: date | None, document: DocumentRef | None
 ) -> tuple[str, date, DocumentRef]:
     """Return a delegation's scope, last day and document; raise Refused if one is missing."""
@@ -71,7 +72,7 @@ def in_writing(
     stated_scope = faults.require(scope, "ủy quyền phải nêu phạm vi công việc", field="scope")
     last = faults.require(to_day, "ủy quyền phải có thời hạn", field="to_day")
     with faults.at():
-        in_order(from_day, to_day, under=DELEGATION)
-    paper = faults.basis(document, "ủy quyền phải bằng văn bản", field="document")
+        require_days_in_order(from_day, to_day, under=DELEGATION)
+    paper = faults.require_justification(document, "ủy quyền phải bằng văn bản", field="document")
     faults.refuse()
     return stated_scope, last, paper

@@ -25,8 +25,8 @@ from ledger.english.phrases import phrase
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet
-from ledger.rulebook.case import Beyond, Confirmation, Discipline, Facts, Positions
-from ledger.rulebook.raters import ANY_RATERS, PERMITTED, RATERS
+from ledger.rulebook.case import BeyondGradeQuota, Confirmation, Discipline, Facts, Positions
+from ledger.rulebook.raters import ANY_RATERS, PERMITTED_RATERS, RATERS
 from ledger.rulebook.regulation import (
     DISCIPLINES,
     PARTY_LEVELS,
@@ -186,14 +186,16 @@ def assess_level(
     'CITY_MERIT'
     """
     grounds = UnitGrounds(facts, regulation)
-    down_to = regulation.awards[: regulation.rank.get(level, -1) + 1]
-    ladder = [award.code for award in down_to if not (award.lowered_only or award.beside)]
-    requested_award = ladder[-1] if ladder and down_to[-1].lowered_only else level
+    level_and_above = regulation.awards[: regulation.rank.get(level, -1) + 1]  # empty if unknown
+    # Titles (`beside`) are off the ladder, and `lowered_only` awards cannot be requested.
+    ladder = [award.code for award in level_and_above if not (award.lowered_only or award.beside)]
+    requested_award = ladder[-1] if ladder and level_and_above[-1].lowered_only else level
+    higher_awards = ladder[:-1]
     verdict = grounds.verdict(requested_award)
     if (
         verdict.headline == "DOWNGRADED"
         and nominated_award is not None
-        and nominated_award in ladder[:-1]
+        and nominated_award in higher_awards
     ):
         return nominated_award, grounds.verdict(nominated_award)
     return requested_award, verdict
@@ -204,7 +206,7 @@ def grade_of(facts: Facts, regulation: Regulation) -> GradeVerdict:
     return UnitGrounds(facts, regulation).grade()
 
 
-def to_confirm(regulation: Regulation) -> list[Condition]:
+def conditions_to_confirm(regulation: Regulation) -> list[Condition]:
     """Return the conditions that the person in charge must confirm by hand for each unit.
 
     The ledger has no data from which to evaluate them.
@@ -222,18 +224,20 @@ def _clauses_by_hand(regulation: Regulation) -> list[Condition]:
         condition.clause for condition in regulation.conditions if condition.fact is None
     }
     return [
-        Condition(clause=clause.id, code=clause.id, name=f"chưa đúng {regulation.cited(clause.id)}")
+        Condition(
+            clause=clause.id, code=clause.id, name=f"chưa đúng {regulation.citation(clause.id)}"
+        )
         for clause in regulation.clauses
         if clause.by_hand and clause.id not in covered_clauses
     ]
 
 
-def effect_of(rule: Condition, regulation: Regulation) -> str:
+def describe_condition_effect(rule: Condition, regulation: Regulation) -> str:
     """Describe in Vietnamese how a condition restricts a unit; empty if it has no effect."""
     effects = [_at_most(rule.ceiling, regulation)] if rule.ceiling else []
     if rule.excludes:
-        return ", ".join([exclusion(regulation), *effects])
-    return ", ".join([*effects, *([lowered_by(rule.steps)] if rule.steps else [])])
+        return ", ".join([exclusion_phrase(regulation), *effects])
+    return ", ".join([*effects, *([downgrade_phrase(rule.steps)] if rule.steps else [])])
 
 
 def effects_under(regulation: Regulation) -> dict[str, str]:
@@ -241,7 +245,7 @@ def effects_under(regulation: Regulation) -> dict[str, str]:
     return EFFECTS if regulation.is_shipped else ANY_EFFECTS
 
 
-def exclusion(regulation: Regulation) -> str:
+def exclusion_phrase(regulation: Regulation) -> str:
     """Return the Vietnamese phrase for an exclusion: "not considered for awards".
 
     If the regulation has grades but no awards, the phrase is "not graded".
@@ -250,10 +254,10 @@ def exclusion(regulation: Regulation) -> str:
     return "không xếp loại" if only_grades else "không xét khen thưởng"
 
 
-def lowered_by(steps: int) -> str:
+def downgrade_phrase(steps: int) -> str:
     """Return the Vietnamese phrase for "downgraded by `steps` award levels".
 
-    >>> lowered_by(1), lowered_by(2)
+    >>> downgrade_phrase(1), downgrade_phrase(2)
     ('hạ một mức', 'hạ 2 mức')
     """
     return f"hạ {'một' if steps == 1 else steps} mức"
@@ -293,7 +297,7 @@ class _Limits(NamedTuple):
     excluded: bool = False
     zero: bool = False
 
-    def together(self, other: _Limits) -> _Limits:
+    def stricter_of(self, other: _Limits) -> _Limits:
         """Combine two sets of limits by taking the stricter of each, so downgrades never add up."""
         return _Limits(
             min(self.points, other.points),
@@ -327,29 +331,29 @@ class UnitGrounds:
         self._total = total if isinstance(total, Decimal) else None
         self._scale = facts.scale or self._total
         self._other_scale = self._total is not None and self._scale != self._total
-        self._known: list[_Ground] = []
-        self._missing: list[_Ground] = []
+        self._known_grounds: list[_Ground] = []
+        self._missing_facts: list[_Ground] = []
         self._deferred = False
         self._rater: str | None = None
-        self._limits = self._points()
+        self._limits = self._initial_limits()
         if facts.zero is None:
-            self._unknown_zero()
+            self._record_unknown_zero()
         # Hot path: every eligibility query runs this, and most units have none of these facts.
         if facts.shortcomings or facts.inspections or facts.matters:
-            self._shortcomings()
-            self._inspections()
-            self._matters()
-        self._party()
+            self._record_shortcomings()
+            self._record_inspections()
+            self._record_matters()
+        self._record_party_rating()
         if facts.disciplines or facts.prosecutions:
-            self._disciplines()
-            self._prosecutions()
+            self._record_disciplines()
+            self._record_prosecutions()
         if regulation.conditions or facts.confirmed:
-            self._conditions()
+            self._record_conditions()
         for beyond in facts.beyond:
-            self._beyond(beyond)
+            self._beyond_grade_quota(beyond)
 
     @property
-    def lowers(self) -> bool:
+    def is_downgraded(self) -> bool:
         """Whether any finding downgrades the unit's award."""
         return self._limits.steps > 0
 
@@ -363,11 +367,11 @@ class UnitGrounds:
             unknown = VerdictFinding(None, None, "AWARD", "UNMET", says, "requested")
             return CaseVerdict("NOT_ELIGIBLE", None, None, False, (unknown,), rules.id, provisional)  # noqa: FBT003 — a field
         merit, award = self._outcome(rung, limits)
-        pending = self._pending(rung, merit) if self._missing else []
+        pending = self._pending(rung, merit) if self._missing_facts else []
         findings = pending[:]
         if merit != requested_award:
             findings = self._too_few_points(rung) + pending + self._unmet(rules.awards[rung])
-        if self._known:
+        if self._known_grounds:
             self._append_relevant_findings(rung, findings)
 
         headline: Headline
@@ -404,9 +408,10 @@ class UnitGrounds:
         if self.facts.points is None:
             return None
         alone = UnitGrounds(self.facts._replace(grade=None, lacks=(), zero=False), self.rules)
-        return alone._outcome(self.rules.rank[requested_award], _Limits(self.facts.points))[0]
+        merit, _ = alone._outcome(self.rules.rank[requested_award], _Limits(self.facts.points))
+        return merit
 
-    def admits(self, code: str) -> bool:
+    def qualifies_for(self, code: str) -> bool:
         """Return whether the unit now qualifies for exactly this award, before any downgrade.
 
         Missing facts are assumed to be favourable. An excluded or deferred unit does not qualify.
@@ -425,14 +430,14 @@ class UnitGrounds:
         best = self._grade(limits)
         reached_ranks = (n for n, g in enumerate(rules.grades) if self._reaches(g, limits.points))
         by_points = next(reached_ranks, None)
-        findings = self._deciding(self._grade)
+        findings = self._decisive_missing_facts(self._grade)
         pending = bool(findings) or (best is not None and self._deferred and not rules.awards)
         if by_points is not None:
-            findings += self._zero(rules.grades[by_points])
+            findings += self._zero_score_findings(rules.grades[by_points])
             barring_effects = () if rules.awards else ("EXCLUDES", "DEFERS", "LOWERS")
             findings += [
                 finding
-                for finding, imposes in self._known
+                for finding, imposes in self._known_grounds
                 if imposes.grade > by_points or finding.effect in barring_effects
             ]
         return GradeVerdict(
@@ -443,7 +448,7 @@ class UnitGrounds:
             codes.get(best),
         )
 
-    def against(self, code: str) -> list[VerdictFinding]:
+    def findings_against(self, code: str) -> list[VerdictFinding]:
         """Return the findings that explain why the unit may not get the award or grade `code`.
 
         If the regulation has awards, `code` is an award and all findings of its verdict are
@@ -454,12 +459,12 @@ class UnitGrounds:
         rank, barring_effects = self.rules.grade_rank[code], ("EXCLUDES", "DEFERS", "LOWERS")
         findings = (
             finding
-            for finding, imposes in self._known
+            for finding, imposes in self._known_grounds
             if imposes.grade > rank or finding.effect in barring_effects
         )
-        return [*self._zero(self.rules.grades[rank]), *findings]
+        return [*self._zero_score_findings(self.rules.grades[rank]), *findings]
 
-    def mark(self, code: str) -> Decimal:
+    def minimum_points(self, code: str) -> Decimal:
         """Return the minimum total points for an award or grade, on the scale of this scorecard.
 
         If the award requires a grade that the unit lacks, and no grade has been decided yet, that
@@ -467,20 +472,21 @@ class UnitGrounds:
         """
         rules, award = self.rules, self.rules.award(code)
         rule = award or rules.grades[rules.grade_rank[code]]
-        marks = [rule.threshold or Decimal(0)]
-        if self._scale and self._total:
-            marks[0] = marks[0] * self._scale / self._total
+        threshold = rule.threshold or Decimal(0)
+        if self._scale and self._total:  # from the regulation's full score to the scorecard's
+            threshold = threshold * self._scale / self._total
+        marks = [threshold]
         if self._scale and rule.threshold_percent:
             marks.append(rule.threshold_percent * self._scale / 100)
         if award and self.facts.grade not in rules.grade_rank:
             marks += (
-                self.mark(needed_code)
-                for needed_code in self._lacking(award, self._limits)
+                self.minimum_points(needed_code)
+                for needed_code in self._missing_prerequisites(award, self._limits)
                 if not rules.award(needed_code)
             )
         return max(marks).quantize(Decimal("0.01"), ROUND_CEILING)
 
-    def _zero(self, grade: GradeRule) -> Iterator[VerdictFinding]:
+    def _zero_score_findings(self, grade: GradeRule) -> Iterator[VerdictFinding]:
         """Yield a finding if a criterion scored zero and this grade does not allow that."""
         if self.facts.zero and grade.no_zero:
             says = f"Có tiêu chí bị 0 điểm nên không đạt loại «{grade.name}»"
@@ -498,31 +504,33 @@ class UnitGrounds:
             return None, None
         awards = self.rules.awards
         # Titles and discretionary awards are never downgraded.
-        if (award_rule := awards[rung]).beside or award_rule.at_discretion:
-            title = (
-                award_rule.code
-                if rung >= limits.award and self._meets(award_rule, limits)
-                else None
-            )
+        award_rule = awards[rung]
+        if award_rule.beside or award_rule.at_discretion:
+            is_earned = rung >= limits.award and self._meets(award_rule, limits)
+            title = award_rule.code if is_earned else None
             return title, title
         earned_higher = False
         for rank in range(rung, len(awards)):
             award = awards[rank]
             # A downgrade-only award can also be reached through a ceiling that names it.
-            if award.beside or (
-                award.lowered_only and not (earned_higher and rank == limits.award)
-            ):
+            is_capped_here = earned_higher and rank == limits.award
+            if award.beside or (award.lowered_only and not is_capped_here):
                 continue
             if not self._meets(award, limits):
                 continue
             earned_higher = True
-            if rank < limits.award:
+            if rank < limits.award:  # earned, but above the ceiling
                 continue
             if not limits.steps:
                 return award.code, award.code
-            below = [lower for lower in awards[rank + 1 :] if not lower.beside][limits.steps - 1 :]
-            return award.code, next((a.code for a in below if self._meets(a, limits)), None)
+            return award.code, self._downgraded_from(rank, limits)
         return None, None
+
+    def _downgraded_from(self, rank: int, limits: _Limits) -> str | None:
+        """Return the best award that the unit meets `limits.steps` or more rungs below `rank`."""
+        lower_awards = [award for award in self.rules.awards[rank + 1 :] if not award.beside]
+        candidates = lower_awards[limits.steps - 1 :]
+        return next((award.code for award in candidates if self._meets(award, limits)), None)
 
     def _grade(self, limits: _Limits) -> int | None:
         """Return the rank (0 is best) of the grade earned under `limits`, or None for no grade."""
@@ -545,7 +553,7 @@ class UnitGrounds:
         """
         if award.party_least is not None and limits.party > _PARTY_RANK[award.party_least]:
             return False
-        if award.needs and self._lacking(award, limits, visited_codes):
+        if award.needs and self._missing_prerequisites(award, limits, visited_codes):
             return False
         return self._reaches(award, limits.points)
 
@@ -561,7 +569,7 @@ class UnitGrounds:
             return points * self._total >= least * self._scale
         return least is None or points >= least
 
-    def _lacking(
+    def _missing_prerequisites(
         self, award: AwardRule, limits: _Limits, visited_codes: tuple[str, ...] = ()
     ) -> list[str]:
         """Return the codes of the grades and titles that an award requires and the unit lacks.
@@ -575,13 +583,12 @@ class UnitGrounds:
                 lacking.append(rules.grades[max(grades)].code)
         visited_codes = (*visited_codes, award.code)
         for code in award.needs:
-            if (rung := rules.rank.get(code)) is not None and code not in (
-                *visited_codes,
-                *self.facts.holds,
-            ):
-                is_barred = code in self.facts.lacks or rung < limits.award
-                if is_barred or not self._meets(rules.awards[rung], limits, visited_codes):
-                    lacking.append(code)
+            rung = rules.rank.get(code)
+            if rung is None or code in visited_codes or code in self.facts.holds:
+                continue
+            is_barred = code in self.facts.lacks or rung < limits.award
+            if is_barred or not self._meets(rules.awards[rung], limits, visited_codes):
+                lacking.append(code)
         return lacking
 
     def _grade_held(self, limits: _Limits) -> int | None:
@@ -591,7 +598,7 @@ class UnitGrounds:
 
     # Findings that depend on the request.
 
-    def _deciding(self, outcome: Callable[[_Limits], object]) -> list[VerdictFinding]:
+    def _decisive_missing_facts(self, outcome: Callable[[_Limits], object]) -> list[VerdictFinding]:
         """Return the findings for the missing facts whose worst case would change `outcome`.
 
         If no single fact would change it but all of them together would, return them all.
@@ -599,14 +606,16 @@ class UnitGrounds:
         known_limits, best = self._limits, outcome(self._limits)
         deciding = [
             finding
-            for finding, imposed_limits in self._missing
-            if outcome(known_limits.together(imposed_limits)) != best
+            for finding, imposed_limits in self._missing_facts
+            if outcome(known_limits.stricter_of(imposed_limits)) != best
         ]
         worst = reduce(
-            _Limits.together, [imposed_limits for _, imposed_limits in self._missing], known_limits
+            _Limits.stricter_of,
+            [imposed_limits for _, imposed_limits in self._missing_facts],
+            known_limits,
         )
         if not deciding and outcome(worst) != best:
-            deciding = [finding for finding, _ in self._missing]
+            deciding = [finding for finding, _ in self._missing_facts]
         return list(dict.fromkeys(deciding))
 
     def _pending(self, rung: int, merit: str | None) -> list[VerdictFinding]:
@@ -615,17 +624,20 @@ class UnitGrounds:
         Shipped regulations report every missing fact, even if the unit gets no award (R-17, R-22).
         Other regulations report only those that could change the result.
         """
-        rules, first = self.rules, self._missing[0].finding
+        rules = self.rules
         if self._shipped:
-            pending = [finding for finding, _ in self._missing]
+            pending = [finding for finding, _ in self._missing_facts]
+            # If the award itself requires a party rating, cite that requirement instead.
             if pending[-1].ground == "PARTY_RATING" and rules.awards[rung].party_least:
-                pending[-1] = VerdictFinding("R-17", rules.cite(PARTY_CONDITION), *pending[-1][2:])
+                pending[-1] = pending[-1]._replace(rule="R-17", clause=rules.cite(PARTY_CONDITION))
             return pending
         if merit is None:
             return []
-        pending = self._deciding(lambda limits: self._outcome(rung, limits))
-        by_place = rules.awards[rules.rank[merit]].by_place
-        if by_place and first.ground == "SCORE" and first not in pending:
+        pending = self._decisive_missing_facts(lambda limits: self._outcome(rung, limits))
+        # An award given in order of rank always waits for missing points, which are listed first.
+        first = self._missing_facts[0].finding
+        is_given_by_rank = rules.awards[rules.rank[merit]].by_place
+        if is_given_by_rank and first.ground == "SCORE" and first not in pending:
             pending.insert(0, first)
         return pending
 
@@ -635,29 +647,32 @@ class UnitGrounds:
         A ceiling is relevant only if it is below that award, and an unmet party rating is not
         repeated. Downgrades do not apply to titles or discretionary awards.
         """
-        for finding, imposed_limits in self._known:
+        for finding, imposed_limits in self._known_grounds:
             if finding.effect == "UNMET":
-                is_relevant = rung < imposed_limits.award and not (
-                    finding.fact == "party_rating" and finding.fact in [f.fact for f in findings]
+                is_repeated = finding.fact == "party_rating" and any(
+                    listed_finding.fact == "party_rating" for listed_finding in findings
                 )
-            else:
+                is_relevant = rung < imposed_limits.award and not is_repeated
+            elif finding.effect == "LOWERS":
                 award = self.rules.awards[rung]
-                is_relevant = finding.effect != "LOWERS" or not (
-                    award.beside or award.at_discretion
-                )
+                is_relevant = not (award.beside or award.at_discretion)
+            else:
+                is_relevant = True
             if is_relevant:
                 findings.append(finding)
 
     def _too_few_points(self, rung: int) -> list[VerdictFinding]:
         """Return a finding if the award at `rung` needs more points (B.III.1.2-1, R-16)."""
         points, awards = self._limits.points, self.rules.awards
-        if self._reaches(award_rule := awards[rung], points):
+        award_rule = awards[rung]
+        if self._reaches(award_rule, points):
             return []
         says = f"Tổng điểm {viet(points)}"
         if self._scale and (self._other_scale or award_rule.threshold_percent):
             says += f" ({viet(per_cent(points, self._scale))} % thang điểm {viet(self._scale)})"
         says += f" chưa đạt {self._describe_threshold(award_rule)}"
-        lowest = awards[last := self.rules.last_rung]
+        last = self.rules.last_rung
+        lowest = awards[last]
         if last > rung and not award_rule.beside and not self._reaches(lowest, points):
             says += f", cũng chưa đạt {self._describe_threshold(lowest)}"
         return [self._about_points(award_rule.clause, "UNMET", says)]
@@ -665,7 +680,7 @@ class UnitGrounds:
     def _describe_threshold(self, award: AwardRule) -> str:
         """Describe an award's points threshold in Vietnamese."""
         if award.threshold_percent is None and not self._other_scale:
-            return award.asks
+            return award.threshold_text
         thresholds = [f"{viet(award.threshold_percent)} %"] if award.threshold_percent else []
         if award.threshold is not None:
             scale_note = f" trên thang {viet(self._total)}" if self._other_scale else ""
@@ -696,7 +711,7 @@ class UnitGrounds:
     def _unmet_prerequisites(self, award_rule: AwardRule) -> Iterator[VerdictFinding]:
         """Yield findings for the grade and titles that an award requires and the unit lacks."""
         facts, rules = self.facts, self.rules
-        for code in self._lacking(award_rule, self._limits):
+        for code in self._missing_prerequisites(award_rule, self._limits):
             if code in rules.rank:
                 says = (
                     f"{award_rule.name} đòi hỏi có {rules.awards[rules.rank[code]].name} cùng năm"
@@ -749,17 +764,16 @@ class UnitGrounds:
 
     def _limits_of(self, ceiling: str | None, *, excludes: bool = False, steps: int = 0) -> _Limits:
         """Build the limits that a rule imposes; `ceiling` is an award or grade code, or None."""
-        award, grade = (
-            ranks.get(ceiling or "", 0) for ranks in (self.rules.rank, self.rules.grade_rank)
-        )
+        award = self.rules.rank.get(ceiling or "", 0)
+        grade = self.rules.grade_rank.get(ceiling or "", 0)
         return _Limits(award=award, grade=grade, steps=steps, excluded=excludes)
 
     def _add(self, finding: VerdictFinding, imposed_limits: _Limits = _NO_LIMITS) -> None:
         """Record a finding, and apply the limits that it imposes to the unit."""
-        self._known.append(_Ground(finding, imposed_limits))
+        self._known_grounds.append(_Ground(finding, imposed_limits))
         self._deferred |= finding.effect == "DEFERS"
         if imposed_limits is not _NO_LIMITS:
-            self._limits = self._limits.together(imposed_limits)
+            self._limits = self._limits.stricter_of(imposed_limits)
 
     def _exclude_or_cap(
         self, finding: VerdictFinding, ceiling: str | None, *, excludes: bool
@@ -784,7 +798,7 @@ class UnitGrounds:
         if kind := self.rules.shortcoming.get("LIMITATION"):
             self._add(self._finding("R-20", kind.clause, ground, "HINT", says, fact, positions))
 
-    def _points(self) -> _Limits:
+    def _initial_limits(self) -> _Limits:
         """Return the initial limits, which hold only the unit's total points.
 
         If the points or a required scale are unknown, record a missing fact and return no limits.
@@ -797,11 +811,11 @@ class UnitGrounds:
         else:
             return _Limits(points)
         finding = self._about_points(rules.cite(THRESHOLD), "PENDING", says)
-        self._missing.append(_Ground(finding, _Limits(Decimal(0))))
+        self._missing_facts.append(_Ground(finding, _Limits(Decimal(0))))
         self._scale = self._scale or Decimal(100)  # any scale will do: zero points are 0 %
         return _NO_LIMITS
 
-    def _unknown_zero(self) -> None:
+    def _record_unknown_zero(self) -> None:
         """Record as a missing fact whether any criterion scored zero, if a grade depends on that.
 
         Called for a scorecard that has only a total, or a deduction stated for a whole group.
@@ -809,9 +823,11 @@ class UnitGrounds:
         if grade := next((rule for rule in self.rules.grades if rule.no_zero), None):
             says = "Có điểm chưa chia theo tiêu chí, chưa biết có tiêu chí nào bị 0 điểm không"
             finding = self._about_points(grade.clause, "PENDING", says, "zero")
-            self._missing.append(_Ground(finding._replace(ground="GRADE"), _Limits(zero=True)))
+            self._missing_facts.append(
+                _Ground(finding._replace(ground="GRADE"), _Limits(zero=True))
+            )
 
-    def _shortcomings(self) -> None:
+    def _record_shortcomings(self) -> None:
         """Record a finding for each shortcoming that the regulation penalises (B.III.1.2-3, R-20).
 
         Several shortcomings downgrade the award only once. Some kinds exclude or cap it instead.
@@ -828,7 +844,7 @@ class UnitGrounds:
             elif downgrade and downgrade.steps:
                 self._add(finding, _Limits(steps=downgrade.steps))
 
-    def _inspections(self) -> None:
+    def _record_inspections(self) -> None:
         """Record a finding for each inspection that defers the award (B.III.1.2-4, R-21).
 
         An approved exception lifts the deferral only for the inspection that it was granted for.
@@ -848,7 +864,7 @@ class UnitGrounds:
                 )
             )
 
-    def _matters(self) -> None:
+    def _record_matters(self) -> None:
         """Record a deferral for each matter still under investigation, if its kind defers (R-21).
 
         A confirmed violation gives only a hint. Under a shipped regulation, so does an open matter
@@ -873,7 +889,7 @@ class UnitGrounds:
                 )
                 self._hint("MATTER", says, fact, positions)
 
-    def _party(self) -> None:
+    def _record_party_rating(self) -> None:
         """Record how the rating of the unit's Party organisation restricts its award or grade.
 
         A missing rating is recorded with its worst case (B.III.1.2-2, B.III.1.2-5+1, R-17, R-22).
@@ -882,25 +898,31 @@ class UnitGrounds:
         if not rules.party_levels:
             return
         if rating is None:
-            levels = rules.party_levels
-            worst = next((level for level in levels if level.excludes), levels[-1])
-            says = "Chưa có kết quả xếp loại tổ chức đảng"
-            finding = self._about_party("R-22", worst.clause, "PENDING", says)
-            imposed_limits = _EXCLUDED
-            if rules.grades or not worst.excludes:
-                each = [self._limits_of(level.ceiling, excludes=level.excludes) for level in levels]
-                imposed_limits = reduce(_Limits.together, each, _Limits(party=len(_PARTY_RANK) - 1))
-            self._missing.append(_Ground(finding, imposed_limits))
+            self._record_missing_party_rating()
             return
         # A rating issued by the wrong organisation satisfies no award's requirement.
         self._rater = self._other_rater()
         rank = len(_PARTY_RANK) if self._rater else _PARTY_RANK[rating]
         if rank:
             self._limits = self._limits._replace(party=rank)
-        if level := rules.closing_party.get(rating):
+        if level := rules.restricting_party_levels.get(rating):
             says = f"Tổ chức đảng xếp loại «{level.name}»"
             finding = self._about_party("R-22", level.clause, "EXCLUDES", says)
             self._exclude_or_cap(finding, level.ceiling, excludes=level.excludes)
+
+    def _record_missing_party_rating(self) -> None:
+        """Record the rating as a missing fact, with the strictest limits that any rating has."""
+        levels = self.rules.party_levels
+        worst = next((level for level in levels if level.excludes), levels[-1])
+        says = "Chưa có kết quả xếp loại tổ chức đảng"
+        finding = self._about_party("R-22", worst.clause, "PENDING", says)
+        if worst.excludes and not self.rules.grades:  # without grades, nothing is left to cap
+            worst_limits = _EXCLUDED
+        else:
+            limits = [self._limits_of(level.ceiling, excludes=level.excludes) for level in levels]
+            lowest_rating = _Limits(party=len(_PARTY_RANK) - 1)
+            worst_limits = reduce(_Limits.stricter_of, limits, lowest_rating)
+        self._missing_facts.append(_Ground(finding, worst_limits))
 
     def _other_rater(self) -> str | None:
         """Name who issued the party rating, if the regulation does not accept them (B.III.1.2-2).
@@ -908,22 +930,23 @@ class UnitGrounds:
         Returns None if the issuer is acceptable or unknown.
         """
         rater = self.facts.rated_by
-        if rater is None or rater in PERMITTED or not self.rules.party_committee_rates:
+        if rater is None or rater in PERMITTED_RATERS or not self.rules.party_committee_rates:
             return None
         if not self._shipped:
             return f"nơi không phải {self.rules.name_of('PARTY')}"
         return (ANY_RATERS if self.rules.construction else RATERS)[rater]
 
-    def _disciplines(self) -> None:
+    def _record_disciplines(self) -> None:
         """Record the exclusions and ceilings caused by disciplined staff (B.III.1.2-5+2, R-23).
 
-        A disciplinary measure that causes neither gives only a hint.
+        A measure that causes neither gives only a hint. If a rule covers only chiefs, and it is not
+        known whether the leader is one, that is recorded as a missing fact.
         """
         for index, case in enumerate(self.facts.disciplines):
             form_rule, fact = self.rules.discipline.get(case.form), f"disciplines[{index}]"
             form = form_rule.name if form_rule else DISCIPLINES[case.form]
             person = "Cán bộ lãnh đạo" if case.leader else "Cán bộ, công chức, viên chức"
-            rows = _rows_for(case, self.rules)
+            rows = _discipline_rules_for(case, self.rules)
             for row in rows:
                 of_chiefs = row.who == "CHIEFS"
                 subject = "Người đứng đầu hoặc cấp phó" if of_chiefs and case.chief else person
@@ -934,7 +957,7 @@ class UnitGrounds:
                 if of_chiefs and case.chief is None:
                     says += "; chưa ghi người đó có phải người đứng đầu hoặc cấp phó hay không"
                     imposed_limits = self._limits_of(row.ceiling, excludes=row.excludes)
-                    self._missing.append(
+                    self._missing_facts.append(
                         _Ground(finding._replace(effect="PENDING", says=says), imposed_limits)
                     )
                 else:
@@ -943,7 +966,7 @@ class UnitGrounds:
                 says = f"{person} bị kỷ luật {form}: {_MAY_BE_A_SHORTCOMING}"
                 self._hint("DISCIPLINE", says, fact, case.positions)
 
-    def _prosecutions(self) -> None:
+    def _record_prosecutions(self) -> None:
         """Record the exclusions and ceilings caused by criminal proceedings against staff (R-23).
 
         Proceedings count from the first stage that the regulation names, unless their outcome lifts
@@ -953,7 +976,9 @@ class UnitGrounds:
         for index, (stage, outcome, positions) in enumerate(self.facts.prosecutions):
             if rule is None or outcome in rule.lifted_by:
                 continue
-            if outcome != "CONVICTED" and not {stage, "INVESTIGATION"} & {*rule.stages}:
+            # Investigation is the first stage, so a rule that counts it counts every case.
+            is_stage_counted = stage in rule.stages or "INVESTIGATION" in rule.stages
+            if outcome != "CONVICTED" and not is_stage_counted:
                 continue
             stage_name = rule.stages.get(stage, PROSECUTIONS[stage])
             says = f"Cán bộ, công chức, viên chức của đơn vị bị {stage_name}"
@@ -965,7 +990,7 @@ class UnitGrounds:
             )
             self._exclude_or_cap(finding, rule.ceiling, excludes=rule.ceiling is None)
 
-    def _conditions(self) -> None:
+    def _record_conditions(self) -> None:
         """Record a finding for each of the regulation's additional conditions that applies.
 
         A condition is evaluated from ledger data or confirmed by a person. An unanswered condition
@@ -977,40 +1002,34 @@ class UnitGrounds:
             answer = answers.get(rule.code)
             if rule.fact == "NO_SELF_SCORE":
                 answer = Confirmation(rule.code, facts.no_self_score, facts.points_positions)
-            if not (answer.applies if answer else facts.must_confirm):
-                continue
-            imposed_limits = self._limits_of(
-                rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0
-            )
-            gist = f"thuộc trường hợp «{condition_name(rule)}»"
-            says = f"Đơn vị {gist}"
-            fact = "no_self_score" if rule.fact else "conditions"
-            finding = VerdictFinding(
-                None,
-                rule.clause,
-                "CONDITION",
-                "EXCLUDES",
-                says,
-                fact,
-                answer.positions if answer else (),
-                gist,
-            )
-            if answer is None:
+            may_apply = answer.applies if answer else facts.must_confirm
+            if may_apply:
+                self._record_condition(rule, answer)
+
+    def _record_condition(self, rule: Condition, answer: Confirmation | None) -> None:
+        """Record a condition that applies; without an `answer`, as a missing fact if it matters."""
+        limits = self._limits_of(rule.ceiling, excludes=rule.excludes, steps=rule.steps or 0)
+        gist = f"thuộc trường hợp «{condition_name(rule)}»"
+        fact = "no_self_score" if rule.fact else "conditions"
+        positions = answer.positions if answer else ()
+        finding = VerdictFinding(
+            None, rule.clause, "CONDITION", "EXCLUDES", f"Đơn vị {gist}", fact, positions, gist
+        )
+        if answer is None:
+            if limits != _NO_LIMITS:
                 says = (
                     f"Chưa xác nhận đơn vị có thuộc trường hợp «{condition_name(rule)}» hay không"
                 )
-                if imposed_limits != _NO_LIMITS:
-                    self._missing.append(
-                        _Ground(finding._replace(effect="PENDING", says=says), imposed_limits)
-                    )
-                continue
-            self._exclude_or_cap(finding, rule.ceiling, excludes=rule.excludes)
-            if rule.steps and not rule.excludes:
-                self._add(finding._replace(effect="LOWERS"), _Limits(steps=rule.steps))
-            elif imposed_limits == _NO_LIMITS and not rule.ceiling:
-                self._add(finding._replace(effect="HINT"))
+                pending_finding = finding._replace(effect="PENDING", says=says)
+                self._missing_facts.append(_Ground(pending_finding, limits))
+            return
+        self._exclude_or_cap(finding, rule.ceiling, excludes=rule.excludes)
+        if rule.steps and not rule.excludes:
+            self._add(finding._replace(effect="LOWERS"), _Limits(steps=rule.steps))
+        elif limits == _NO_LIMITS and not rule.ceiling:  # it has no effect, but is still shown
+            self._add(finding._replace(effect="HINT"))
 
-    def _beyond(self, beyond: Beyond) -> None:
+    def _beyond_grade_quota(self, beyond: BeyondGradeQuota) -> None:
         """Record that the unit falls outside its cluster's quota for a grade, so gets a lower one.
 
         A tie for the last slot is recorded as a missing fact instead.
@@ -1022,7 +1041,7 @@ class UnitGrounds:
         says += "ngang điểm với đơn vị khác ở suất cuối" if beyond.tied else "ở ngoài số đó"
         finding = VerdictFinding(None, rule.clause, "GRADE", "UNMET", says, "beyond", gist=gist)
         if beyond.tied:
-            self._missing.append(_Ground(finding._replace(effect="PENDING"), imposed_limits))
+            self._missing_facts.append(_Ground(finding._replace(effect="PENDING"), imposed_limits))
         else:
             self._add(finding, imposed_limits)
 
@@ -1039,7 +1058,7 @@ def per_cent(points: Decimal, scale: Decimal) -> Decimal:
     return (points * 100 / scale).quantize(Decimal("0.01"), ROUND_FLOOR)
 
 
-def _rows_for(case: Discipline, regulation: Regulation) -> list[DisciplineRung]:
+def _discipline_rules_for(case: Discipline, regulation: Regulation) -> list[DisciplineRung]:
     """Return the regulation's rules that may exclude or cap a unit for one disciplinary measure.
 
     For each category of staff, a measure with no rule of its own uses the rule of the next lighter

@@ -218,7 +218,7 @@ class Computed(Value):
         return round_points(Fraction(self.unrounded))
 
 
-class Measured(NamedTuple):
+class FormulaInput(NamedTuple):
     """A formula's input: the unit, its entered value, key or count, and the others' results."""
 
     unit: str
@@ -233,10 +233,10 @@ def round_points(exact: Fraction) -> Decimal:
     (Decimal('0.01'), Decimal('-0.01'), Decimal('41.67'))
     """
     hundredths = abs(exact) * 100 + HALF
-    truncated_hundredths = hundredths.numerator // hundredths.denominator
-    return Decimal(truncated_hundredths if exact >= 0 else -truncated_hundredths).scaleb(
-        -2
-    ) + Decimal("0.00")
+    whole_hundredths = hundredths.numerator // hundredths.denominator
+    return Decimal(whole_hundredths if exact >= 0 else -whole_hundredths).scaleb(-2) + Decimal(
+        "0.00"
+    )
 
 
 def highest_points(most: Decimal, rule: Rule | None) -> Decimal:
@@ -265,9 +265,9 @@ def linear_capped(
 def against_leader(most: Fraction, ratio: Fraction, leading: Fraction) -> Fraction:
     """Return the points of a unit at A/T where the cluster's leader is at `leading`.
 
-    Below the target half · max · A/T, at the target half; above it half, and of the other half as
-    much as its surplus is of the leader's, so the leader has max. Whoever does not exceed its
-    target has no more than half, were it the best of all.
+    Half of the maximum is earned in proportion to A/T, up to the target. The other half is earned
+    in proportion to the unit's surplus over the leader's surplus, so the leader has the maximum.
+    A unit that does not exceed its target gets at most half, even if it is the best.
 
     >>> against_leader(Fraction(70), Fraction(11, 10), Fraction(12, 10))
     Fraction(105, 2)
@@ -277,11 +277,15 @@ def against_leader(most: Fraction, ratio: Fraction, leading: Fraction) -> Fracti
     return HALF * most + HALF * most * (ratio - 1) / (leading - 1)
 
 
-def compute_points(rule: Rule, span: tuple[Decimal, Decimal], measurement: Measured) -> Computed:
-    """Compute points within `span` (lowest, highest). Raises Refused if the input is unusable.
+def compute_points(
+    rule: Rule, span: tuple[Decimal, Decimal], measurement: FormulaInput
+) -> Computed:
+    """Compute a leaf's points by its rule. Raises Refused if the input is unusable.
+
+    `span` is its lowest points and its maximum, which a rule's `surplus_percent` may exceed.
 
     >>> pf = PassFail(kind="pass_fail")
-    >>> compute_points(pf, (Decimal(0), Decimal("15.00")), Measured("PX01", "PASS")).unrounded
+    >>> compute_points(pf, (Decimal(0), Decimal("15.00")), FormulaInput("PX01", "PASS")).unrounded
     '15'
     """
     low, high = map(Fraction, span)
@@ -304,35 +308,48 @@ def compute_points(rule: Rule, span: tuple[Decimal, Decimal], measurement: Measu
             return Computed(unrounded=str(_points_for_count(rule, low, high, measurement.entered)))
 
 
-def _quantitative(rule: Quantitative, most: Fraction, measurement: Measured) -> Computed:
+def _quantitative(rule: Quantitative, most: Fraction, measurement: FormulaInput) -> Computed:
     actual = _parse_number(measurement.entered, "kết quả đo được")
     target = rule.target_of(measurement.unit)
-    if rule.formula == "LINEAR_CAPPED":
-        if target is None:
-            raise Refused(
-                both(
-                    f"chưa có chỉ tiêu giao cho đơn vị {measurement.unit}; "
-                    "giao chỉ tiêu trong bộ tiêu chí, "
-                    "hoặc ghi tiêu chí không áp dụng cho đơn vị",
-                    f"The criteria set gives {measurement.unit} no target. Set one, "
-                    "or mark the criterion as not applicable.",
-                ),
-                under=SCALE,
-                field="measured",
-            )
-        percent = rule.surplus_percent or 0
-        if not rule.lower_is_better:
-            exact = linear_capped(most, actual, Fraction(target), percent)
-        elif actual:
-            exact = linear_capped(most, Fraction(target), actual, percent)
-        else:  # nothing is lower than zero
-            exact = most_with_surplus(most, percent)
-        return Computed(unrounded=str(exact), target=target)
-    mine = Achieved(unit=measurement.unit, measured=measurement.entered or "", target=target)
-    comparable = [mine, *(o for o in measurement.others if (o.target is None) == (target is None))]
-    leader = min(comparable, key=lambda s: (-s.ratio, s.unit))
-    if target is not None:
-        exact = against_leader(most, mine.ratio, leader.ratio)
+    if rule.formula != "LINEAR_CAPPED":
+        return _compare_with_leader(most, actual, target, measurement)
+    if target is None:
+        raise Refused(
+            both(
+                f"chưa có chỉ tiêu giao cho đơn vị {measurement.unit}; "
+                "giao chỉ tiêu trong bộ tiêu chí, "
+                "hoặc ghi tiêu chí không áp dụng cho đơn vị",
+                f"The criteria set gives {measurement.unit} no target. Set one, "
+                "or mark the criterion as not applicable.",
+            ),
+            under=SCALE,
+            field="measured",
+        )
+    percent = rule.surplus_percent or 0
+    if not rule.lower_is_better:
+        exact = linear_capped(most, actual, Fraction(target), percent)
+    elif actual:  # lower is better, so the ratio is inverted to T/A
+        exact = linear_capped(most, actual=Fraction(target), target=actual, surplus_percent=percent)
+    else:  # zero is the best possible result, and T/A would divide by it
+        exact = most_with_surplus(most, percent)
+    return Computed(unrounded=str(exact), target=target)
+
+
+def _compare_with_leader(
+    most: Fraction, actual: Fraction, target: str | None, measurement: FormulaInput
+) -> Computed:
+    """Compute a unit's points against the best result in its cluster, which may be its own.
+
+    Units with a target are compared by A/T. Those without one are compared only with each other,
+    and get points in proportion to A.
+    """
+    result = Achieved(unit=measurement.unit, measured=measurement.entered or "", target=target)
+    has_target = target is not None
+    rivals = [other for other in measurement.others if (other.target is not None) == has_target]
+    # The highest ratio leads; of tied units, the one with the lowest code.
+    leader = min([result, *rivals], key=lambda entrant: (-entrant.ratio, entrant.unit))
+    if has_target:
+        exact = against_leader(most, result.ratio, leader.ratio)
     else:
         exact = most * actual / leader.ratio if leader.ratio else NOTHING
     return Computed(unrounded=str(exact), target=target, leader=leader)
@@ -398,7 +415,8 @@ def _points_for_key(worth: dict[str, Fraction], raw: str | None) -> Fraction:
 def rule_problems(code: str, kind: str, most: Decimal, rule: Rule) -> Iterator[str]:
     """Yield in Vietnamese each reason why `rule` is invalid for a leaf of type `kind` (B.I)."""
     label = f"tiêu chí {code}"
-    if rule.kind != kind and not (rule.kind == "graded" and kind in {"bonus", "penalty"}):
+    is_banded_bonus_or_penalty = rule.kind == "graded" and kind in {"bonus", "penalty"}
+    if rule.kind != kind and not is_banded_bonus_or_penalty:
         yield f"{label} loại «{KINDS[kind]}» không dùng cách tính «{KINDS[rule.kind]}»"
         return
     match rule:
@@ -415,9 +433,8 @@ def rule_problems(code: str, kind: str, most: Decimal, rule: Rule) -> Iterator[s
             yield from _duplicate_problems(
                 label, "bậc", [str(Decimal(b.at_least).normalize()) for b in bands]
             )
-            yield from _range_problems(
-                label, -most if kind == "penalty" else most, [b.points for b in bands]
-            )
+            signed_limit = -most if kind == "penalty" else most  # penalties are negative
+            yield from _range_problems(label, signed_limit, [band.points for band in bands])
         case Counted():
             yield from _count_problems(label, most, rule)
         case PassFail():
@@ -439,10 +456,14 @@ def _target_problems(label: str, rule: Quantitative) -> Iterator[str]:
 
 
 def _count_problems(label: str, most: Decimal, rule: Counted) -> Iterator[str]:
-    signs = {"bonus": "lớn hơn 0", "penalty": "nhỏ hơn 0", "per_occurrence": "khác 0"}
-    sound = {"bonus": rule.each > 0, "penalty": rule.each < 0, "per_occurrence": rule.each != 0}
-    if not sound[rule.kind]:
-        yield f"{label}: điểm mỗi lần phải {signs[rule.kind]}"
+    """Yield a wrong sign of the points per occurrence, and bounds out of range or out of order."""
+    has_right_sign, required_sign = {
+        "bonus": (rule.each > 0, "lớn hơn 0"),
+        "penalty": (rule.each < 0, "nhỏ hơn 0"),
+        "per_occurrence": (rule.each != 0, "khác 0"),
+    }[rule.kind]
+    if not has_right_sign:
+        yield f"{label}: điểm mỗi lần phải {required_sign}"
     low, high = (-most, Decimal("0.00")) if rule.kind == "penalty" else (Decimal("0.00"), most)
     for bound in (rule.start, rule.at_least, rule.at_most):
         if bound is not None and not low <= bound <= high:

@@ -72,9 +72,8 @@ class Leadership:
         begun_terms = [
             term for term in self.terms if term.what.role == role and term.from_day <= on
         ]
-        if season_terms := [
-            term for term in begun_terms if season is not None and term.what.season == season
-        ]:
+        season_terms = [term for term in begun_terms if term.what.season == season]
+        if season is not None and season_terms:
             last = max(season_terms, key=lambda term: term.from_day)
             leads = last.what.unit in roster if last.covers(on) else not last.ended
             return last.what.unit if leads else None
@@ -83,16 +82,19 @@ class Leadership:
         current = [term for term in begun_terms if term.covers(on) and term.what.unit in roster]
         return max(current, key=lambda term: term.from_day).what.unit if current else None
 
-    def bound(self, leader: Leader, from_day: date, to_day: date) -> Leadership:
+    def with_term(self, leader: Leader, from_day: date, to_day: date) -> Leadership:
         """Return a copy with one more term."""
-        return Leadership(self.terms.bound(leader, from_day, to_day))
+        return Leadership(self.terms.with_binding(leader, from_day, to_day))
 
-    def cut(self, leader: Leader, to_day: date) -> Leadership:
+    def with_end_on(self, leader: Leader, to_day: date) -> Leadership:
         """Return a copy with a term ended early."""
-        return Leadership(self.terms.cut(leader, to_day))
+        return Leadership(self.terms.with_end_on(leader, to_day))
 
     def must_be_free(self, leader: Leader, from_day: date, to_day: date) -> None:
-        """Refuse a term that meets another of the same role, or of the same unit, in one season."""
+        """Refuse a term that overlaps another of the same role, or of the same unit.
+
+        Terms of two different seasons may overlap; a term without a season conflicts with any.
+        """
         for term in self.terms:
             seasons = {leader.season, term.what.season}
             apart = len(seasons) > 1 and None not in seasons
@@ -123,7 +125,7 @@ class Leadership:
                     field="unit",
                 )
 
-    def running(
+    def running_term(
         self, role: Leads, on: date, season: str | None = None, unit: str | None = None
     ) -> Binding[Leader]:
         """Return the one term of a role that runs on beyond a day; Refused when none or two do."""
@@ -153,7 +155,7 @@ class Leadership:
             )
         return terms[0]
 
-    def of(self, unit: str, on: date) -> tuple[Binding[Leader], ...]:
+    def running_terms_of(self, unit: str, on: date) -> tuple[Binding[Leader], ...]:
         """Return the unit's terms that run on beyond a day."""
         return tuple(
             term

@@ -8,7 +8,7 @@
     each -2 start=20 min=5 max=15  so many points each time
     pass_fail                      all points or none
 
-It is read in `ledger.importing.season_files.rules`.
+It is read in `ledger.importing.season_files.scoring_rules`.
 """
 
 from typing import TypeGuard

@@ -1,7 +1,9 @@
 """Rank the units of a cluster, and allocate the limited grades and awards among them.
 
 In names here, a "place" is one slot of an award, a "number" is its quota, and "inside" lists the
-units that get a slot. Awards form a ladder, highest first; a title is held in addition to them.
+units that get a slot. Awards form a ladder, highest first; a title (`beside`) is held in addition
+to them. A `by_place` award goes by rank, and a `lowered_only` one is meant for downgraded units.
+A unit's "grounds" evaluate its facts against the conditions of each award.
 
 Grade quotas apply first. Then each award is filled in rank order from the units that qualify and
 hold no higher one; titles are filled separately. A downgraded ("lowered") unit falls from the award
@@ -20,9 +22,9 @@ from itertools import pairwise
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from ledger.rulebook.case import Beyond, Facts
+from ledger.rulebook.case import BeyondGradeQuota, Facts
 from ledger.rulebook.eligibility import GradeVerdict, UnitGrounds
-from ledger.rulebook.quota import Candidate, Places, TieState, contest, share_of
+from ledger.rulebook.quota import Candidate, Places, TieState, fill_quota, share_of
 from ledger.rulebook.regulation import AwardRule, Regulation, ShareLimit
 
 
@@ -79,7 +81,7 @@ class AwardPlaces(NamedTuple):
     def limit(self) -> int | None:
         """The quota to check commands against; None if it is unset or `rounded_away`.
 
-        A share that rounds to zero may be meant of all clusters together.
+        A share that rounds to zero here may be intended for all clusters taken together.
         """
         return None if self.rounded_away else self.number
 
@@ -89,7 +91,7 @@ class Placing:
     """The ranks, grades and awards of a cluster; a unit without points has no rank.
 
     `grades` are the computed ones, whatever was decided. `grounds` holds each unit's
-    eligibility findings. `lowered` maps a downgraded unit to the award that its rank had
+    eligibility findings. `lowered_from` maps a downgraded unit to the award that its rank had
     earned. `in_per_cent` means that the scorecards have different scales and were compared as
     percentages. `may_grow` means that unrequested slots can still be used. `has_places` means
     that the regulation or a quota document allots slots; otherwise `awards` only lists the
@@ -100,20 +102,20 @@ class Placing:
     grades: Mapping[str, GradeVerdict]
     awards: Mapping[str, AwardPlaces]
     grounds: Mapping[str, UnitGrounds]
-    lowered: Mapping[str, str]
+    lowered_from: Mapping[str, str]
     in_per_cent: bool
     may_grow: bool = False
     has_places: bool = False
 
-    def gives(self, unit: str) -> tuple[str, ...]:
+    def awards_of(self, unit: str) -> tuple[str, ...]:
         """Return the awards in which a unit has a slot: at most one of the ladder, and titles."""
         return tuple(code for code, places in self.awards.items() if unit in places.inside)
 
-    def may_give(self, unit: str) -> tuple[str, ...]:
+    def tied_awards_of(self, unit: str) -> tuple[str, ...]:
         """Return the awards that a unit may still get, depending on an open tie."""
         return tuple(code for code, places in self.awards.items() if unit in places.contending)
 
-    def granted(self, code: str) -> list[str]:
+    def units_granted(self, code: str) -> list[str]:
         """Return the units that were granted an award, whether or not they have a slot."""
         return [unit for unit in self.holders if code in self.grounds[unit].facts.holds]
 
@@ -129,7 +131,8 @@ class Placing:
             code: slots.number for code, slots in self.awards.items() if slots.contending
         }
         return bool(contested_slots) and all(
-            len(self.granted(code)) >= (number or 0) for code, number in contested_slots.items()
+            len(self.units_granted(code)) >= (number or 0)
+            for code, number in contested_slots.items()
         )
 
     @cached_property
@@ -150,7 +153,7 @@ class Placing:
 
 
 def points_may_change(facts: Facts) -> bool:
-    """Return whether a unit's points are still to be settled; one that sent nothing has none."""
+    """Return whether points are provisional; False for a unit with no self-score or points."""
     return facts.points_provisional and not (facts.no_self_score and facts.points is None)
 
 
@@ -181,9 +184,15 @@ def omitted_awards(rules: Regulation, quotas: Collection[str]) -> frozenset[str]
     """
     ladder = _by_rank(rules, quotas)
     if not any(award.code in quotas for award in ladder):
-        asks = attrgetter("threshold", "threshold_percent", "party_least", "needs")
-        ladder = [a for a, lower in pairwise(ladder) if asks(a) == asks(lower) and not a.by_place]
-    return frozenset(a.code for a in ladder if not (a.is_limited or a.code in quotas))
+        conditions = attrgetter("threshold", "threshold_percent", "party_least", "needs")
+        ladder = [
+            award
+            for award, lower in pairwise(ladder)
+            if conditions(award) == conditions(lower) and not award.by_place
+        ]
+    return frozenset(
+        award.code for award in ladder if not (award.is_limited or award.code in quotas)
+    )
 
 
 def awards_on_request(rules: Regulation, quotas: Collection[str]) -> frozenset[str]:
@@ -218,12 +227,12 @@ def _by_rank(rules: Regulation, quotas: Collection[str]) -> list[AwardRule]:
     return [award for award in open_awards(rules, quotas) if not award.beside]
 
 
-def comparable(
+def comparable_scores(
     figures: Mapping[str, tuple[Decimal | None, Decimal | None]],
 ) -> tuple[dict[str, Decimal], bool]:
     """Turn (points, scale) pairs into ranking scores, and say whether these are percentages.
 
-    >>> comparable({"A": (Decimal(108), Decimal(120)), "B": (Decimal(108), Decimal(150))})
+    >>> comparable_scores({"A": (Decimal(108), Decimal(120)), "B": (Decimal(108), Decimal(150))})
     ({'A': Decimal('90'), 'B': Decimal('72')}, True)
     """
     scored_units = {
@@ -262,30 +271,19 @@ def fill_places(
     existing quotas; an award that needs a title, or is a share of it, still uses the title's
     full quota. `requests` lists the units put forward for each of the `awards_on_request`.
     """
-    cluster = _Cluster(entrants, rules, quotas or {}, council_orders or {})
+    cluster = _ClusterAllocator(entrants, rules, quotas or {}, council_orders or {})
     grades = cluster.limit_grades() if rules.grades else {}
     awards = cluster.fill_titles()
     cluster.ceilings, cluster.requests = ceilings or {}, requests or {}
-    for title in (a for a in rules.awards if a.beside and a.code in cluster.ceilings):
-        awards |= cluster.fill([title], {})
+    for award in rules.awards:
+        if award.beside and award.code in cluster.ceilings:
+            awards |= cluster.fill([award], falls_to={})  # again, now under its ceiling
     ladder = [award for award in rules.awards if not award.beside]
     # Fill the ladder ignoring downgrades, find where each downgraded unit falls, then fill again.
-    on_merit = cluster.fill(ladder, {})
-    discretionary_award = next(
-        (award.code for award in cluster.by_rank if award.at_discretion), None
-    )
-    lowered_from, falls_to = {}, {}
-    award_reached: dict[str, str] = {}
-    for code, places in reversed(on_merit.items()):
-        award_reached |= dict.fromkeys((*places.inside, *places.contending), code)
-    for unit, grounds in cluster.grounds.items():
-        if (best := award_reached.get(unit)) and (after := grounds.at_best(best)[1]) != best:
-            lowered_from[unit], falls_to[unit] = best, after
-        elif best in {None, discretionary_award} and grounds.lowers:
-            falls_to[unit] = (
-                discretionary_award  # so it does not move up into a place that another vacates
-            )
-    for code, places in (cluster.fill(ladder, falls_to) if falls_to else on_merit).items():
+    on_merit = cluster.fill(ladder, falls_to={})
+    lowered_from, falls_to = cluster.find_downgrades(on_merit)
+    after_downgrades = cluster.fill(ladder, falls_to) if falls_to else on_merit
+    for code, places in after_downgrades.items():
         # A tie that is open before lowering may decide how far a unit falls.
         awards[code] = places._replace(settled=places.settled and on_merit[code].settled)
     in_order = {award.code: awards[award.code] for award in rules.awards}
@@ -303,11 +301,50 @@ def places_among(
     rules: Regulation,
 ) -> Places:
     """Return who gets `number` slots of an award, ignoring eligibility; all if it is None."""
-    candidates = _Cluster(entrants, rules, {}, {}).candidates([e.unit for e in entrants], code)
-    return contest(candidates, len(entrants) if number is None else number, order, rules)[0]
+    candidates = _ClusterAllocator(entrants, rules, {}, {}).candidates(
+        [e.unit for e in entrants], code
+    )
+    return fill_quota(candidates, len(entrants) if number is None else number, order, rules)[0]
 
 
-class _Cluster:
+@dataclass
+class _OpenTie:
+    """An unresolved tie, which carries down the ladder.
+
+    If A and B tie for one slot, one of them will lose, though it is not known which. So the next
+    award reserves one slot for the pair, lists both as contending, and fills only its other slots.
+    """
+
+    units: tuple[str, ...] = ()
+    losers: int = 0  # how many of them will miss out and still need a lower slot
+
+    def reserve_slots(
+        self, competitors: Sequence[str], ranks: Mapping[str, int], free_slots: int
+    ) -> tuple[int, tuple[str, ...]]:
+        """Return how many slots of an award are kept for the losers, and who contends for them."""
+        waiting = tuple(unit for unit in self.units if unit in competitors)
+        if not waiting:
+            return 0, ()
+        tie_rank = min(ranks[unit] for unit in waiting)
+        slots_left = free_slots - sum(ranks[unit] < tie_rank for unit in competitors)
+        peers = [unit for unit in competitors if ranks[unit] == tie_rank and unit not in self.units]
+        # If too few slots are left, other units of the same rank join the tie.
+        if 0 < slots_left < min(self.losers, len(waiting)) + len(peers):
+            waiting = (*waiting, *peers)
+            self.units = (*self.units, *peers)
+            self.losers += len(peers)
+        reserved_slots = min(self.losers, len(waiting), max(slots_left, 0))
+        return reserved_slots, waiting if reserved_slots else ()
+
+    def carry_down(self, reserved_slots: int, newly_tied: Sequence[str], tied_slots: int) -> None:
+        """Deduct the losers that got a slot, and add the units that now tie for `tied_slots`."""
+        self.losers -= reserved_slots
+        if newly_tied:
+            self.losers += len(newly_tied) - tied_slots
+        self.units = (*(self.units if self.losers else ()), *newly_tied)
+
+
+class _ClusterAllocator:
     """The units of a cluster while their grades and awards are worked out."""
 
     def __init__(
@@ -317,11 +354,11 @@ class _Cluster:
         quotas: Mapping[str, int],
         council_orders: Mapping[str, Sequence[str]],
     ) -> None:
-        self.rules, self.quotas, self.decided = rules, quotas, council_orders
+        self.rules, self.quotas, self.council_orders = rules, quotas, council_orders
         self.by_rank = _by_rank(rules, quotas)
         self.entrants = {entrant.unit: entrant for entrant in entrants}
         self.grounds = {entrant.unit: UnitGrounds(entrant.facts, rules) for entrant in entrants}
-        self.figures, self.in_per_cent = comparable(
+        self.figures, self.in_per_cent = comparable_scores(
             {
                 entrant.unit: (
                     entrant.facts.points if entrant.ranks_by is None else entrant.ranks_by,
@@ -331,7 +368,7 @@ class _Cluster:
             }
         )
         self.ranks = ranks_of(self.figures)
-        self.graded: dict[str, str | None] = {}
+        self.grade_by_unit: dict[str, str | None] = {}
         self.titles: dict[str, AwardPlaces] = {}
         self.ceilings: Mapping[str, int] = {}
         self.requests: Mapping[str, Collection[str]] = {}
@@ -340,7 +377,7 @@ class _Cluster:
         """Return each unit's grade; those beyond a grade's limit fall to the next."""
         rules = self.rules
         grades = {unit: grounds.grade() for unit, grounds in self.grounds.items()}
-        self.graded = {unit: grades[unit].highest for unit in self.ranks}
+        self.grade_by_unit = {unit: grades[unit].highest for unit in self.ranks}
         higher_count = 0
         for rule in rules.grades:
             holders = [unit for unit in self.ranks if grades[unit].highest == rule.code]
@@ -348,15 +385,15 @@ class _Cluster:
                 higher_count += len(holders)
                 continue
             number = self._allowed_number(rule.at_most, higher_count)
-            slots, contending = contest(self.candidates(holders, rule.code), number, (), rules)
+            slots, contending = fill_quota(self.candidates(holders, rule.code), number, (), rules)
             higher_count += min(number, len(holders))
             for unit in {*holders} - {*slots.inside}:
-                beyond = Beyond(rule.code, number, tied=unit in contending)
+                beyond = BeyondGradeQuota(rule.code, number, tied=unit in contending)
                 self._suppose(unit, beyond=(*self.grounds[unit].facts.beyond, beyond))
                 grades[unit] = self.grounds[unit].grade()
         for unit in self.ranks:
             decided_grade = self.grounds[unit].facts.grade
-            self.graded[unit] = (
+            self.grade_by_unit[unit] = (
                 decided_grade if decided_grade in rules.grade_rank else grades[unit].highest
             )
         return grades
@@ -380,82 +417,99 @@ class _Cluster:
         """
         slots_by_award: dict[str, AwardPlaces] = {}
         placed_units: set[str] = set()
-        seats_given, is_settled = 0, True
-        open_tie: tuple[str, ...] = ()
-        losers = 0  # how many units of the open tie will miss out and still need a lower slot
+        slots_given = 0
+        is_settled = True
+        tie = _OpenTie()
         for award in awards:
-            units = [
+            competitors = [
                 unit
                 for unit in self.ranks
                 if unit not in placed_units and self._competes_for(unit, award, falls_to)
             ]
-            quota = self._number(award, seats_given)
+            quota = self._quota(award, slots_given)
             number = quota and min(quota, self.ceilings.get(award.code, quota))
             on_request = award.code in self.requests
-            if number is None and award.by_place and not on_request:
-                break
-            lacks_number = number is None and award.by_place and not self.quotas
-            # The losers of an open tie above keep seats here, after any unit with a better rank.
-            waiting = tuple(unit for unit in open_tie if unit in units)
-            used_by = (
-                tuple(self._holders_with_higher_slot(award, number, slots_by_award))
-                if number
-                else ()
-            )
-            free_seats = len(units) if number is None else max(number - len(used_by), 0)
-            tied_at = min((self.ranks[unit] for unit in waiting), default=0)
-            ahead = sum(self.ranks[unit] < tied_at for unit in units) if waiting else 0
-            equal = [unit for unit in units if self.ranks[unit] == tied_at and unit not in open_tie]
-            # If too few slots are left, other units of the same rank join the open tie.
-            if 0 < free_seats - ahead < min(losers, len(waiting)) + len(equal):
-                waiting, open_tie = (*waiting, *equal), (*open_tie, *equal)
-                losers += len(equal)
-            reserved_seats = min(losers, len(waiting), max(free_seats - ahead, 0))
-            others = self.candidates([unit for unit in units if unit not in open_tie], award.code)
-            order = self.decided.get(award.code, ())
-            slots, contending = contest(others, free_seats - reserved_seats, order, self.rules)
-            seats = seats_given + free_seats
-            placed_units |= {*slots.inside}
-            seats_given += reserved_seats + (
-                free_seats - reserved_seats if contending else len(slots.inside)
-            )
-            losers -= reserved_seats
-            if contending:
-                losers += len(contending) - (free_seats - reserved_seats - len(slots.inside))
-            waiting = waiting if reserved_seats else ()
-            open_tie = (*(open_tie if losers else ()), *contending)
-            placed_units |= {*waiting} - {*open_tie}
-            is_settled = is_settled and not (contending or lacks_number)
+            needs_quota = number is None and award.by_place
+            if needs_quota and not on_request:
+                break  # its winners are unknown, so it and all lower awards stay unfilled
+            lacks_number = needs_quota and not self.quotas
+            used_by: tuple[str, ...] = ()
+            if number:
+                used_by = tuple(self._holders_with_higher_slot(award, number, slots_by_award))
+            free_slots = len(competitors) if number is None else max(number - len(used_by), 0)
+
+            reserved_slots, waiting = tie.reserve_slots(competitors, self.ranks, free_slots)
+            unreserved_slots = free_slots - reserved_slots
+            untied_units = [unit for unit in competitors if unit not in tie.units]
+            council_order = self.council_orders.get(award.code, ())
+            slots, newly_tied = fill_quota(
+                self.candidates(untied_units, award.code),
+                unreserved_slots, council_order, self.rules,
+            )  # fmt: skip
+            tie.carry_down(reserved_slots, newly_tied, unreserved_slots - len(slots.inside))
+
+            # Once a tie has no losers left, each of its units is sure of some slot.
+            placed_units |= {*slots.inside} | ({*waiting} - {*tie.units})
+            last_slot = slots_given + free_slots
+            slots_given += free_slots if newly_tied else reserved_slots + len(slots.inside)
+            is_settled = is_settled and not (newly_tied or lacks_number)
             left_out = [
-                unit for unit in self.ranks if unit not in placed_units and unit not in open_tie
+                unit for unit in self.ranks if unit not in placed_units and unit not in tie.units
             ]
-            moved_up = {} if number is None else self._moved_up(slots.inside, left_out, seats)
+            moved_up = {} if number is None else self._moved_up(slots.inside, left_out, last_slot)
+            ordered_by_council = slots.tied if slots.state == "DECIDED" else ()
             slots_by_award[award.code] = AwardPlaces(
-                number, *slots, (*waiting, *contending), moved_up, lacks_number, is_settled,
-                order=tuple(
-                    unit for unit in order if unit in slots.tied and slots.state == "DECIDED"
-                ),
+                number, slots.inside, slots.tied, slots.state, slots.source,
+                contending=(*waiting, *newly_tied),
+                moved_up=moved_up, unnumbered=lacks_number, settled=is_settled,
+                order=tuple(unit for unit in council_order if unit in ordered_by_council),
                 unasked=(quota or 0) - (number or 0), on_request=on_request, used_by=used_by,
                 rounded_away=self._is_rounded_away(award),
             )  # fmt: skip
-        # An award that goes by rank but has no quota leaves itself and all lower ones unfilled.
         for award in awards[len(slots_by_award) :]:
-            number = self._number(award, seats_given)
-            lacks_number = number is None and award.by_place
-            slots_by_award[award.code] = AwardPlaces(
-                number, (), unnumbered=lacks_number, settled=False,
-                rounded_away=self._is_rounded_away(award),
-            )  # fmt: skip
+            slots_by_award[award.code] = self._unfilled_award(award, slots_given)
         return slots_by_award
 
+    def _unfilled_award(self, award: AwardRule, higher_slots: int) -> AwardPlaces:
+        number = self._quota(award, higher_slots)
+        return AwardPlaces(
+            number, inside=(), unnumbered=number is None and award.by_place, settled=False,
+            rounded_away=self._is_rounded_away(award),
+        )  # fmt: skip
+
+    def find_downgrades(
+        self, on_merit: dict[str, AwardPlaces]
+    ) -> tuple[dict[str, str], dict[str, str | None]]:
+        """Return the awards that downgraded units fall from, and those that they fall to."""
+        discretionary_award = next(
+            (award.code for award in self.by_rank if award.at_discretion), None
+        )
+        highest_reached: dict[str, str] = {}
+        for code, places in reversed(on_merit.items()):
+            highest_reached |= dict.fromkeys((*places.inside, *places.contending), code)
+        lowered_from: dict[str, str] = {}
+        falls_to: dict[str, str | None] = {}
+        for unit, grounds in self.grounds.items():
+            earned_award = highest_reached.get(unit)
+            if earned_award:
+                _, after_downgrade = grounds.at_best(earned_award)  # if missing facts turn out well
+                if after_downgrade != earned_award:
+                    lowered_from[unit] = earned_award
+                    falls_to[unit] = after_downgrade
+                    continue
+            if earned_award in {None, discretionary_award} and grounds.is_downgraded:
+                # So that it does not move up into a slot that another unit vacates.
+                falls_to[unit] = discretionary_award
+        return lowered_from, falls_to
+
     def _moved_up(
-        self, inside: Sequence[str], left_out: Sequence[str], seats: int
+        self, inside: Sequence[str], left_out: Sequence[str], last_slot: int
     ) -> dict[str, tuple[str, ...]]:
-        """Map each unit inside that ranks below `seats` to the better-ranked units left out."""
+        """Map each unit inside that ranks below `last_slot` to the better-ranked units left out."""
         return {
             unit: tuple(other for other in left_out if self.ranks[other] < self.ranks[unit])
             for unit in inside
-            if self.ranks[unit] > seats
+            if self.ranks[unit] > last_slot
         }
 
     def _holders_with_higher_slot(
@@ -482,32 +536,39 @@ class _Cluster:
     ) -> bool:
         """Return whether a unit takes part in the filling of an award."""
         grounds, rank = self.grounds[unit], self.rules.rank
-        if unit not in self.requests.get(award.code, self.ranks):
+        eligible_units = self.requests.get(award.code, self.ranks)  # all, unless it is on request
+        if unit not in eligible_units:
             return False
         if unit in falls_to:
-            left = falls_to[unit]
-            if left is None or rank[award.code] < rank[left]:
+            best_remaining = falls_to[unit]
+            if best_remaining is None or rank[award.code] < rank[best_remaining]:
                 return False
-            if award.code == left:
-                return grounds.admits(left)
+            if award.code == best_remaining:
+                return grounds.qualifies_for(best_remaining)
         if award.lowered_only and award not in self.by_rank:
-            top = next((a.code for a in self.rules.awards if not a.beside), award.code)
-            return grounds.admits(award.code) and grounds.at_best(top) == (award.code, award.code)
-        return grounds.admits(award.code)
+            # Nobody gets this award by rank: it must be the best that the unit could get at all.
+            if not grounds.qualifies_for(award.code):
+                return False
+            top_award = next((rule for rule in self.rules.awards if not rule.beside), award)
+            before_downgrade, after_downgrade = grounds.at_best(top_award.code)
+            return before_downgrade == after_downgrade == award.code
+        return grounds.qualifies_for(award.code)
 
-    def _number(self, award: AwardRule, higher: int) -> int | None:
+    def _quota(self, award: AwardRule, higher: int) -> int | None:
         """Return an award's quota, or None; `higher` counts the slots of higher awards."""
         numbers = [self.quotas.get(award.code, award.places)]
         # An explicit quota overrides a share that would round down to no unit.
-        if award.at_most and not (award.code in self.quotas and self._is_tiny(award.at_most)):
+        if award.at_most and not (
+            award.code in self.quotas and self._rounds_to_zero(award.at_most)
+        ):
             numbers.append(self._allowed_number(award.at_most, higher))
         return min((number for number in numbers if number is not None), default=None)
 
     def _is_rounded_away(self, award: AwardRule) -> bool:
         is_set = award.code in self.quotas or award.places == 0
-        return award.at_most is not None and not is_set and self._is_tiny(award.at_most)
+        return award.at_most is not None and not is_set and self._rounds_to_zero(award.at_most)
 
-    def _is_tiny(self, limit: ShareLimit) -> bool:
+    def _rounds_to_zero(self, limit: ShareLimit) -> bool:
         """Return whether a share of a non-empty group rounds down to no unit."""
         base = self._share_base(limit)
         return base > 0 and not share_of(limit, base)
@@ -525,11 +586,11 @@ class _Cluster:
         if limit.of in ranks:
             units = [
                 unit
-                for unit, grade in self.graded.items()
+                for unit, grade in self.grade_by_unit.items()
                 if grade and ranks[grade] <= ranks[limit.of]
             ]
         elif limit.of in self.rules.rank:
-            units = [unit for unit in self.ranks if self.grounds[unit].admits(limit.of)]
+            units = [unit for unit in self.ranks if self.grounds[unit].qualifies_for(limit.of)]
         count = len(units)
         if (title := self.titles.get(limit.of)) and title.number is not None:
             count = min(count, title.number)

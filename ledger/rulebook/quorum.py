@@ -11,7 +11,7 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.rulebook.regulation import Regulation, regulation
 
-COLLECTIVE = clause_about("cluster.quorum")
+QUORUM_CLAUSE = clause_about("cluster.quorum")
 
 
 class Quorum(NamedTuple):
@@ -32,12 +32,12 @@ class Quorum(NamedTuple):
             raise Refused(
                 f"phiên họp có {self.present} trên {self.members} thành viên dự, "
                 f"cần ít nhất {max(self.needed, 1)}",
-                under=COLLECTIVE,
+                under=QUORUM_CLAUSE,
             )
 
 
 def quorum(*, present: int, members: int, regulation: Regulation, council: bool = False) -> Quorum:
-    """Return the count, in whole numbers, for a cluster or the `council` (A.I.3, R-05).
+    """Return the quorum of a cluster or the `council`; `needed` is rounded up (A.I.3, R-05).
 
     `present` counts members only. A cluster without members has no quorum. Where the regulation
     sets no share, nobody is needed.
@@ -75,10 +75,10 @@ def share_missed(
     return (numerator, denominator) if present * denominator < members * numerator else None
 
 
-def too_few(share: tuple[int, int] | None) -> str:
-    """Return in Vietnamese that a share was not reached; by default the default regulation's.
+def describe_missed_quorum(share: tuple[int, int] | None) -> str:
+    """Say in Vietnamese that a share was not reached; None means the default regulation's.
 
-    >>> too_few((3, 4))
+    >>> describe_missed_quorum((3, 4))
     'không đủ 3/4 thành viên'
     """
     numerator, denominator = share or share_needed(regulation())

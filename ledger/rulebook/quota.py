@@ -2,7 +2,8 @@
 
 The quota comes from the annual guidance or from the regulation. It prevents no award, but excess is
 shown (R-25). Units with equal points at the last place are ordered by the regulation's `ties`. If
-no step decides, the tie stays open until the council records an order.
+no step decides, the tie stays open until the council records an order. A "place" is one of the
+quota's slots. B.III.2 is a clause of the regulation, and R-25 one of our readings of it.
 """
 
 from collections.abc import Mapping, Sequence
@@ -71,10 +72,11 @@ def tie_steps(rules: Regulation | None = None) -> tuple[TieStep, ...]:
 
 
 class Candidate(NamedTuple):
-    """A unit up for a quota: its points, None while not known, and its women among its people.
+    """A unit that competes for a slot, with its points (None while not known).
 
-    `votes` is the share of a ballot that it got, None without a ballot. `criteria` has its points
-    on the criteria that break ties, as far as its card has them.
+    `women` out of `people` is its share of women. `votes` is the share of a ballot that it got,
+    None without a ballot. `criteria` has its points on the criteria that break ties, as far as its
+    scorecard has them.
     """
 
     unit: str
@@ -97,13 +99,13 @@ class Places(NamedTuple):
     source: str | None = None
 
 
-def over(count: int, quota: int | None) -> int:
+def excess_over_quota(count: int, quota: int | None) -> int:
     """Return by how many units a count exceeds a quota; 0 without one (B.III.2, R-25)."""
     return 0 if quota is None else max(count - quota, 0)
 
 
 def share_of(limit: ShareLimit, unit_count: int) -> int:
-    """Return how many units a share allows: never more than the share, but at least its `least`.
+    """Return how many units a share allows: rounded down, then raised to its `least`.
 
     >>> share_of(ShareLimit(share="1/3"), 8), share_of(ShareLimit(share="20%", least=1), 4)
     (2, 1)
@@ -125,10 +127,10 @@ def places(
     >>> places(tied, 1).state, places(tied, 1, ["B", "A"]).inside
     ('OPEN', ('B',))
     """
-    return contest(candidates, quota, council_order, rules)[0]
+    return fill_quota(candidates, quota, council_order, rules)[0]
 
 
-def contest(
+def fill_quota(
     candidates: Sequence[Candidate], quota: int, decided: Sequence[str], rules: Regulation | None
 ) -> tuple[Places, tuple[str, ...]]:
     """Fill a quota by points, and break a tie for the last slot with the `tie_steps`.
@@ -136,33 +138,45 @@ def contest(
     Return the allocation, and the tied units that may still get a slot if the tie stays open.
     `decided` is the council's order of tied units.
     """
-    ranking = sorted(candidates, key=lambda c: (c.points is None, -(c.points or 0), c.unit))
+    ranking = sorted(
+        candidates,
+        key=lambda candidate: (candidate.points is None, -(candidate.points or 0), candidate.unit),
+    )
     if quota <= 0 or len(ranking) <= quota or ranking[quota - 1].points != ranking[quota].points:
-        return Places(tuple(c.unit for c in ranking[: max(quota, 0)])), ()
-    equals = [c for c in ranking if c.points == ranking[quota - 1].points]
-    inside = [c.unit for c in ranking[: ranking.index(equals[0])]]
-    tied_units = tuple(c.unit for c in equals)
+        return Places(tuple(candidate.unit for candidate in ranking[: max(quota, 0)])), ()
+    rivals = [candidate for candidate in ranking if candidate.points == ranking[quota - 1].points]
+    inside = [candidate.unit for candidate in ranking[: ranking.index(rivals[0])]]
+    tied_units = tuple(rival.unit for rival in rivals)
     awaits_step = False
     for step in tie_steps(rules)[1:]:
-        merits = {c.unit: m for c in equals if (m := _merit(c, step, decided)) is not None}
-        # While a step has not been taken, only the council's order can come before it.
-        awaits_step = len(merits) < len(equals) or (awaits_step and step.code != "COUNCIL")
+        tie_values = {
+            rival.unit: measure
+            for rival in rivals
+            if (measure := _tie_break_value(rival, step, decided)) is not None
+        }
+        # A step that lacks a unit's value blocks all later steps, except the council's order.
+        awaits_step = len(tie_values) < len(rivals) or (awaits_step and step.code != "COUNCIL")
         if awaits_step:
             continue
-        equals.sort(key=lambda c: -merits[c.unit])
-        last = merits[equals[quota - len(inside) - 1].unit]
-        inside += [c.unit for c in equals if merits[c.unit] > last]
-        equals = [c for c in equals if merits[c.unit] == last]
-        if len(inside) + len(equals) == quota:
+        rivals.sort(key=lambda rival: -tie_values[rival.unit])
+        cutoff_value = tie_values[rivals[quota - len(inside) - 1].unit]
+        inside += [rival.unit for rival in rivals if tie_values[rival.unit] > cutoff_value]
+        rivals = [rival for rival in rivals if tie_values[rival.unit] == cutoff_value]
+        if len(inside) + len(rivals) == quota:
             state: TieState = "DECIDED" if step.code == "COUNCIL" else "BY_RULE"
-            return Places((*inside, *(c.unit for c in equals)), tied_units, state, step.source), ()
-    return Places(tuple(inside), tied_units, "OPEN"), tuple(c.unit for c in equals)
+            return Places(
+                (*inside, *(rival.unit for rival in rivals)), tied_units, state, step.source
+            ), ()
+    return Places(tuple(inside), tied_units, "OPEN"), tuple(rival.unit for rival in rivals)
 
 
-def _merit(
+def _tie_break_value(
     candidate: Candidate, step: TieStep, council_order: Sequence[str]
 ) -> Fraction | int | None:
-    """Return a unit's value in a tie-breaking step (higher wins); None if it is not known."""
+    """Return a unit's value in a tie-breaking step (higher wins); None if it is not known.
+
+    An unknown share of women counts as 0 instead.
+    """
     if step.criterion:
         points = candidate.criteria.get(step.criterion)
         return None if points is None else Fraction(points)

@@ -35,7 +35,9 @@ Evaluator = Annotated[
     ),
 ]
 
-PERMITTED: frozenset[Rater] = frozenset({"DISTRICT_PARTY_COMMITTEE", "AGENCY_PARTY_COMMITTEE"})
+PERMITTED_RATERS: frozenset[Rater] = frozenset(
+    {"DISTRICT_PARTY_COMMITTEE", "AGENCY_PARTY_COMMITTEE"}
+)
 """The raters whose rating can qualify a unit for a flag (B.III.1.2-2)."""
 
 

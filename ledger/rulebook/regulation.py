@@ -7,7 +7,9 @@ digest of its regulation, which is either shipped with the program or issued by 
 Awards form a ladder, highest first, and a rung is one level of it. To lower a unit is to downgrade
 its award; a ceiling is the best award or grade still allowed; `places` is a quota. A ground is a
 reason against a unit, and a matter is an undecided investigation or complaint. A construction is
-a regulation that this project drafted because no official document was found.
+a regulation that this project drafted because no official document was found. To exclude a unit is
+to bar it from awards, and to defer is to postpone its award. A companion file adds parameters to a
+shipped regulation, whose own file cannot change because seasons record its digest.
 """
 
 import tomllib
@@ -176,7 +178,7 @@ BODIES: Mapping[NamedBody, str] = {
 }
 """What they are called where no regulation names them: words that are true for any office."""
 
-SILENT = "Quy định không nói về việc này"
+NO_CLAUSE_TEXT = "Quy định không nói về việc này"
 """What stands in place of a clause where the regulation has none."""
 
 Grantor = Literal["PRIME_MINISTER", "CITY", "DISTRICT"]
@@ -267,7 +269,7 @@ class ScaleRule(Parameter):
     leaf_types: tuple[str, ...] = (
         "quantitative", "graded", "lookup", "pass_fail", "per_occurrence", "bonus", "penalty",
     )  # fmt: skip
-    outside: tuple[str, ...] = ("penalty",)
+    outside: tuple[str, ...] = ("penalty",)  # the types of criteria that the scale does not count
     ranked: Literal["CAPPED"] | None = None
     highest: Decimal | None = None
     bonus_highest: Decimal | None = None
@@ -316,8 +318,8 @@ class ShareLimit(Value):
 
     share: str
     of: str = "CLUSTER"
-    least: int = 0
-    with_higher: bool = False
+    least: int = 0  # the limit is never below this number of units
+    with_higher: bool = False  # whether units with a higher level count towards the limit
 
 
 class GradeRule(Parameter):
@@ -352,10 +354,10 @@ class AwardRule(Parameter):
     granted_by: Grantor = "DISTRICT"
     ballot_percent: VoteShare | None = None
     cluster_ballot_percent: VoteShare | None = None
-    before: tuple[Step, ...] = ()
+    before: tuple[Step, ...] = ()  # the steps required before it is granted
     lowered_only: bool = False
     beside: bool = False
-    by_place: bool = False
+    by_place: bool = False  # whether it is given in order of rank
     places: int | None = None
     at_most: ShareLimit | None = None
     needs: tuple[str, ...] = ()
@@ -379,7 +381,7 @@ class AwardRule(Parameter):
         return self.granted_by == "DISTRICT" and higher.granted_by != "DISTRICT"
 
     @cached_property
-    def asks(self) -> str:
+    def threshold_text(self) -> str:
         """Return in Vietnamese how many points it asks for."""
         return f"{viet(self.threshold)} điểm của {self.name}"
 
@@ -542,9 +544,10 @@ class Regulation(Value):
     awards: tuple[AwardRule, ...] = ()
     grades: tuple[GradeRule, ...] = ()
     ties: tuple[Literal["WOMEN", "BALLOT", "COUNCIL", "CRITERIA"], ...] = ("COUNCIL",)
+    """The tie-breaks, in order: share of women, the cluster's ballot, council, or criteria."""
     tie_criteria: tuple[str, ...] = ()
     """The criteria or groups whose points the step CRITERIA compares, one after the other."""
-    women_percent: int | None = None
+    women_percent: int | None = None  # the share of women from which a unit wins the step WOMEN
     tie_sources: Mapping[Literal["POINTS", "WOMEN", "BALLOT", "COUNCIL", "CRITERIA"], str] = {}
     """What is cited for a step that decided a tie; without it, the step is said in words."""
     party_committee_rates: bool = False
@@ -564,12 +567,12 @@ class Regulation(Value):
     readings: tuple[Reading, ...] = ()
     clauses: tuple[ClauseText, ...]
     cases: tuple[Mapping[str, Any], ...] = ()
-    """Cases worked by hand from the letter, which the check runs."""
+    """Examples worked out by hand from the text, which are run as tests when a file is checked."""
     digest: Annotated[str, Field(pattern="^[0-9a-f]{64}$")]
 
     @model_validator(mode="after")
     def _of_paper_or_constructed(self) -> Self:
-        """Refuse data that is of neither, or of both, or a construction that hides a source."""
+        """Require exactly one of `paper` and `construction`; the latter must list all sources."""
         if (self.paper is None) is (self.construction is None):
             raise ValueError("một quy định có văn bản, hoặc là bản dựng; không thể cả hai")
         if self.construction is not None:
@@ -589,50 +592,51 @@ class Regulation(Value):
         return self.id in SHIPPED
 
     def cite(self, clause: str | None) -> str | None:
-        """Resolve a topic from `clause_about`, or a clause id, to this regulation's clause id.
+        """Return this regulation's id for a clause, given by id or topic; None if it has none.
 
-        Return None if it has no such clause. A clause about `score` covers every subtopic that has
-        no clause of its own, and the clause of a tariff for reprimands covers reprimand batches.
+        A shipped regulation returns the id without checking that it has such a clause.
         """
-        if clause is None or self.is_shipped:
-            return clause and str(clause)
+        if clause is None:
+            return None
+        if self.is_shipped:
+            return clause and str(clause)  # as a string, a topic is the id of its shipped clause
         if isinstance(clause, ClauseAbout):
-            clause_id = self._clause_by_topic.get(clause.topic) or self._clause_by_topic.get(
-                clause.topic.partition(".")[0]
-            )
-            if clause_id is None and clause.topic == "reprimand.batch":
-                tariffs = (t for t in self.tariffs if t.on in {"REPRIMAND", "REMINDER"})
-                return next((tariff.clause for tariff in tariffs), None)
-            return clause_id
+            return self._clause_on(clause.topic)
         return clause if clause in self._clauses else None
+
+    def _clause_on(self, topic: str) -> str | None:
+        """Return the id of the clause on a topic, such as `score.review`, or else on its parent."""
+        parent_topic, _, _ = topic.partition(".")
+        clause_id = self._clause_by_topic.get(topic) or self._clause_by_topic.get(parent_topic)
+        if clause_id is None and topic == "reprimand.batch":
+            # A clause that sets the points lost for reprimands also covers batches of them.
+            tariffs = (tariff for tariff in self.tariffs if tariff.on in {"REPRIMAND", "REMINDER"})
+            return next((tariff.clause for tariff in tariffs), None)
+        return clause_id
 
     def cite_for(self, award: str | None, clause: str | None) -> str | None:
         """Like `cite`, but cite the clause of `award` if the result is another award's."""
         clause_id = self.cite(clause)
         award_rule = self.award(award or "")
-        is_on_awards = isinstance(clause, ClauseAbout) and clause.topic.startswith("award.")
-        if award_rule and is_on_awards and not self.is_shipped:
-            return (
-                award_rule.clause
-                if any(other.clause == clause_id for other in self.awards)
-                else clause_id
-            )
-        return clause_id
+        is_topic_of_awards = isinstance(clause, ClauseAbout) and clause.topic.startswith("award.")
+        if self.is_shipped or not (award_rule and is_topic_of_awards):
+            return clause_id
+        # A topic resolves to one clause, though each award may have a clause of its own.
+        defines_an_award = any(other.clause == clause_id for other in self.awards)
+        return award_rule.clause if defines_an_award else clause_id
 
-    def cited(self, clause: str | None) -> str:
+    def citation(self, clause: str | None) -> str:
         """Return what people call a clause, given by its id or by `clause_about`.
 
-        >>> regulation().cited("B.III.1.2-3"), regulation().cited(None)
+        >>> regulation().citation("B.III.1.2-3"), regulation().citation(None)
         ('mục B.III.1.2, gạch đầu dòng thứ 3', 'Quy định không nói về việc này')
         """
         clause_id = self.cite(clause)
         if clause_id is None:
-            return SILENT
-        return (
-            viet_clause(clause_id)
-            if self.is_shipped
-            else self._clauses[clause_id].cited or f"mục {clause_id}"
-        )
+            return NO_CLAUSE_TEXT
+        if self.is_shipped:
+            return viet_clause(clause_id)
+        return self._clauses[clause_id].cited or f"mục {clause_id}"
 
     def name_of(self, body: NamedBody) -> str:
         """Return what a body is called here.
@@ -661,15 +665,15 @@ class Regulation(Value):
 
     @property
     def status(self) -> str:
-        """Return whether the regulation is an official text or a construction, in words."""
+        """Say in Vietnamese whether it is an official text, example, template or construction."""
         if self.paper and self.paper.example:
-            return "ví dụ, không phải văn bản thật"
+            return "ví dụ, không phải văn bản thật"  # "an example, not a real document"
         if self.paper and self.paper.unwritten:
-            return "tạm dùng theo mẫu, cơ quan chưa có văn bản"
+            return "tạm dùng theo mẫu, cơ quan chưa có văn bản"  # "a template, no document yet"
         return self.construction.says if self.construction else "theo văn bản"
 
     def clause(self, clause: str) -> ClauseText:
-        """Return a clause by its id. Unknown: the regulation has no such clause."""
+        """Return a clause by its id. Raises Unknown if the regulation has none."""
         try:
             return self._clauses[clause]
         except KeyError:
@@ -720,10 +724,10 @@ class Regulation(Value):
     def award_label(self, code: str) -> str:
         """Return an award's name in a column or a heading."""
         award = self.award(code)
-        return award.short or award.name if award else self.award_name(code)
+        return (award.short or award.name) if award else self.award_name(code)
 
     def grantor(self, code: str) -> Grantor:
-        """Return who grants an award. KeyError: this regulation has no such award."""
+        """Return who grants an award. Raises KeyError if this regulation has no such award."""
         return self.awards[self.rank[code]].granted_by
 
     def in_order(self, codes: Iterable[str]) -> list[str]:
@@ -751,17 +755,24 @@ class Regulation(Value):
         return {level.code: level for level in self.party_levels}
 
     @cached_property
-    def closing_party(self) -> Mapping[str, PartyRung]:
+    def restricting_party_levels(self) -> Mapping[str, PartyRung]:
         """The party ratings that exclude or cap a unit beyond the awards' `party_least`."""
+        return {level.code: level for level in self.party_levels if self._restricts(level)}
 
-        def closes(level: PartyRung) -> bool:
-            if level.excludes or level.ceiling is None or level.ceiling not in self.rank:
-                return level.excludes or level.ceiling is not None
-            *above, highest = self.awards[: self.rank[level.ceiling] + 1]
-            better = [*PARTY_LEVELS][: [*PARTY_LEVELS].index(level.code)]
-            return any(a.party_least not in better or highest.lowered_only for a in above)
-
-        return {level.code: level for level in self.party_levels if closes(level)}
+    def _restricts(self, level: PartyRung) -> bool:
+        if level.excludes:
+            return True
+        if level.ceiling is None:
+            return False
+        if level.ceiling not in self.rank:  # the ceiling is a grade
+            return True
+        *awards_above, ceiling_award = self.awards[: self.rank[level.ceiling] + 1]
+        if ceiling_award.lowered_only:  # it leaves the unit only an award that cannot be requested
+            return bool(awards_above)
+        # A ceiling adds nothing if each award above it requires a better rating anyway.
+        ratings = [*PARTY_LEVELS]
+        better_ratings = ratings[: ratings.index(level.code)]
+        return any(award.party_least not in better_ratings for award in awards_above)
 
     @cached_property
     def party_names(self) -> Mapping[PartyLevel, str]:
@@ -785,7 +796,7 @@ class Regulation(Value):
 
     @property
     def known_as(self) -> str:
-        """Return what officials call it: the document by its issuer and year, else its title.
+        """Return what officials call it: its title, or a shipped document's issuer and year.
 
         >>> regulation("ha-dong-2024").known_as
         'Hướng dẫn năm 2024 của Ủy ban nhân dân quận Hà Đông'
@@ -796,14 +807,15 @@ class Regulation(Value):
             return f"«{self.title}»"
         return f"Hướng dẫn năm {self.paper.year} của {self.paper.issuer}"
 
-    def known_beside(self, other: Regulation) -> str:
+    def name_distinct_from(self, other: Regulation) -> str:
         """Return `known_as`, made distinct from that of `other` if the two are the same."""
         if self.known_as != other.known_as or not (self.paper and other.paper):
             return self.known_as
         if self.paper.number_and_day != other.paper.number_and_day:
             return f"{self.known_as} ({self.paper.number_and_day})"
         is_later = self.replaces and other.replaces != self.id
-        return f"{self.known_as} ({'bản sửa' if is_later else 'bản trước'})"
+        version = "bản sửa" if is_later else "bản trước"  # "amended version", "earlier version"
+        return f"{self.known_as} ({version})"
 
     @cached_property
     def discipline(self) -> Mapping[str, DisciplineRung]:
@@ -837,6 +849,7 @@ def regulation(id: str = DEFAULT) -> Regulation:  # noqa: A002 — the word that
         raise Unknown(f"không có quy định «{id[:40]}»; hiện có: {', '.join(SHIPPED)}")
     raw = files(__package__).joinpath(f"{SHIPPED[id]}.toml").read_bytes()
     tables = tomllib.loads(raw.decode())
+    # Every shipped regulation takes the default one's companion file first, and then its own.
     for name in dict.fromkeys([SHIPPED[DEFAULT], SHIPPED[id]]):
         companion = files(__package__).joinpath(f"{name}_companion.toml")
         _complete(tables, tomllib.loads(companion.read_text(encoding="utf-8")))
@@ -875,28 +888,22 @@ def coverage(id: str = DEFAULT) -> Coverage:  # noqa: A002 — the word that fit
     if rules.construction is None:
         return own_coverage
     base_coverage = coverage(rules.construction.follows)
-    clause_ids = {clause.id for clause in rules.clauses}
     overridden_ids = {*own_coverage.needs_no_code, *own_coverage.not_yet, *own_coverage.carried_out}
+    inherited_ids = {clause.id for clause in rules.clauses} - overridden_ids
+
+    def merge(base: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
+        return {key: entry for key, entry in base.items() if key in inherited_ids} | {**overrides}
+
+    inherited_readings = (
+        reading
+        for reading in base_coverage.readings
+        if not any(_replaces(newer, reading) for newer in own_coverage.readings)
+    )
     return Coverage(
-        **{
-            name: {
-                **{
-                    clause_id: entry
-                    for clause_id, entry in getattr(base_coverage, name).items()
-                    if clause_id in clause_ids - overridden_ids
-                },
-                **getattr(own_coverage, name),
-            }
-            for name in ("needs_no_code", "not_yet", "carried_out")
-        },
-        readings=(
-            *(
-                reading
-                for reading in base_coverage.readings
-                if not any(_replaces(newer, reading) for newer in own_coverage.readings)
-            ),
-            *own_coverage.readings,
-        ),
+        needs_no_code=merge(base_coverage.needs_no_code, own_coverage.needs_no_code),
+        not_yet=merge(base_coverage.not_yet, own_coverage.not_yet),
+        carried_out=merge(base_coverage.carried_out, own_coverage.carried_out),
+        readings=(*inherited_readings, *own_coverage.readings),
     )
 
 
@@ -908,7 +915,7 @@ def _replaces(reading: Reading, base_reading: Reading) -> bool:
 
 
 def readings_of(rules: Regulation, clause: str, also: str = "") -> tuple[Reading, ...]:
-    """Return every reading of a clause: those in the regulation's file and those settled since.
+    """Return a clause's readings, in its file or settled since; none for an office's regulation.
 
     They are ordered by their numbers. `also` is a number whose readings are included whatever
     clause they are about: a finding may rest on the reading of another clause.
@@ -919,6 +926,5 @@ def readings_of(rules: Regulation, clause: str, also: str = "") -> tuple[Reading
     if not rules.is_shipped:
         return ()
     readings = (*rules.readings, *coverage(rules.id).readings)
-    return tuple(
-        sorted((r for r in readings if clause in r.clauses or r.rule == also), key=lambda r: r.rule)
-    )
+    relevant = (entry for entry in readings if clause in entry.clauses or entry.rule == also)
+    return tuple(sorted(relevant, key=lambda reading: reading.rule))

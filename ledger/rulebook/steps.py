@@ -21,6 +21,7 @@ def agreeing_meeting(rules: Regulation) -> ClusterMeeting | None:
         return None
     if rules.scoring.at_conference:
         return "YEAREND"
+    # The meeting exists if it has a deadline before the conference, or a clause requires agreement.
     has_lead_time = any(lead.code == "PREPARATORY" for lead in rules.leads)
     return "PREPARATORY" if has_lead_time or rules.asks_for("score.agree") else None
 
@@ -31,7 +32,7 @@ def agrees_at_conference(rules: Regulation) -> bool:
 
 
 def scoring_meeting(rules: Regulation, meeting_kind: str | None = None) -> ClusterMeeting:
-    """Return the kind of meeting that an agreement or an adjustment may name, needed or not.
+    """Return the kind of meeting that an agreement or adjustment may cite, required or not.
 
     `meeting_kind` is the meeting at hand: a conference may agree scores under any regulation.
     """
@@ -42,8 +43,10 @@ def scoring_meeting(rules: Regulation, meeting_kind: str | None = None) -> Clust
 
 def has_meeting(rules: Regulation, kind: ClusterMeeting) -> bool:
     """Return whether clusters agree their scores, or nominate, at a meeting of this kind."""
-    if (agrees := kind == agreeing_meeting(rules)) or kind == "PREPARATORY":
-        return agrees
+    if kind == agreeing_meeting(rules):
+        return True
+    if kind == "PREPARATORY":
+        return False
     return any(day.code == kind for day in rules.deadlines) or rules.asks_for("meeting.yearend")
 
 
@@ -76,8 +79,8 @@ def with_last_layer(names: Mapping[str, str], rules: Regulation) -> dict[str, st
     return {code: overrides.get(code, name) for code, name in names.items()}
 
 
-def first_points(scoring: ScoringSteps) -> str:
-    """Return what the points are called with which a card begins, as it follows «điểm»."""
+def first_points_label(scoring: ScoringSteps) -> str:
+    """Return the Vietnamese label of a scorecard's first points, to follow the word «điểm»."""
     return "tự chấm" if scoring.self else "ban đầu"
 
 
@@ -99,7 +102,7 @@ def layers_under(scoring: ScoringSteps, *, has_review: bool = True) -> dict[str,
 
 
 def stages_under(rules: Regulation) -> dict[str, str]:
-    """Return how far a scorecard has come, as people say it under a regulation, by code."""
+    """Return the display name of each stage of a scorecard under a regulation, by code."""
     names = dict(SCORECARD_STAGES)
     if not rules.scoring.review:
         names |= {"REVIEW": "Thường trực đang rà soát", "REVIEWED": "Thường trực đã rà soát"}

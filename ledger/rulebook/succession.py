@@ -47,12 +47,12 @@ def viet_shares(shares: Sequence[Share]) -> str:
     return "; ".join(share.viet for share in shares)
 
 
-def given_by(transfers: Sequence[Transfer]) -> Mapping[str, tuple[Share, ...]]:
+def shares_by_predecessor(transfers: Sequence[Transfer]) -> Mapping[str, tuple[Share, ...]]:
     """Return what each predecessor gives to whom, in the order in which they are named."""
     return _shares((t.predecessor, Share(code=t.successor, part=t.part)) for t in transfers)
 
 
-def taken_by(transfers: Sequence[Transfer]) -> Mapping[str, tuple[Share, ...]]:
+def shares_by_successor(transfers: Sequence[Transfer]) -> Mapping[str, tuple[Share, ...]]:
     """Return what each successor takes from whom, in the order in which they are named."""
     return _shares((t.successor, Share(code=t.predecessor, part=t.part)) for t in transfers)
 
@@ -65,7 +65,7 @@ def _shares(each: Iterable[tuple[str, Share]]) -> Mapping[str, tuple[Share, ...]
     return shares_by_code
 
 
-def must_be_others(
+def require_other_parties(
     own_code: str, shares: Sequence[Share], *, under: str | None, field: str
 ) -> None:
     """Refuse shares that are empty, name the organisation itself, or name another twice."""
@@ -79,7 +79,7 @@ def must_be_others(
         )
 
 
-def must_be_parts(shares: Sequence[Share], *, under: str | None) -> None:
+def require_partial_shares(shares: Sequence[Share], *, under: str | None) -> None:
     """Refuse an organisation that gives everything away but is to continue."""
     if whole_shares := [share.code for share in shares if share.part is None]:
         raise Refused(
@@ -90,7 +90,7 @@ def must_be_parts(shares: Sequence[Share], *, under: str | None) -> None:
         )
 
 
-def must_be_there(
+def require_active_successor(
     name: str, from_day: date, *, exists: bool, under: str | None, field: str
 ) -> None:
     """Refuse a successor that does not exist on the day from which it takes over."""

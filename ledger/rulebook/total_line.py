@@ -16,10 +16,10 @@ TOTAL_NAME = "Tổng điểm (bảng không ghi từng tiêu chí)"
 
 def total_leaves(scale: Scale) -> dict[str, Leaf]:
     """Return the single leaf of a total-only scorecard, which spans the whole scale."""
-    return {TOTAL_LINE: Leaf("graded", scale.top, "SELF", TOTAL_NAME)}
+    return {TOTAL_LINE: Leaf("graded", scale.highest_total, "SELF", TOTAL_NAME)}
 
 
-def before_name(code: str, sign: str = " ") -> str:
+def code_prefix(code: str, sign: str = " ") -> str:
     """Return a criterion's code plus `sign`, to prefix its name; empty for internal codes."""
     is_derived = code.endswith("._")  # the rest of a group, as in `unitemised.py`
     return "" if is_derived or code in {TOTAL_LINE, TARIFF_LINE} else code + sign

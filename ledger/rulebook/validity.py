@@ -13,11 +13,11 @@ from importlib.resources import files
 from typing import NamedTuple
 
 from ledger.kernel.bilingual import both
-from ledger.kernel.values import Text, Value, fold_marks, viet_day
+from ledger.kernel.values import Text, Value, fold_accents, viet_day
 from ledger.rulebook.regulation import SHIPPED, Regulation, regulation
 
 
-class Ended(Value):
+class RegulationEnd(Value):
     """A regulation no longer in force: its last day, the reason, the source, and its successor."""
 
     regulation: Text
@@ -28,37 +28,39 @@ class Ended(Value):
 
 
 class _Endings(Value):
-    ended: tuple[Ended, ...]
+    ended: tuple[RegulationEnd, ...]
 
 
 class OutOfDate(NamedTuple):
     """A regulation that is out of force: since which day, and why.
 
-    `instead` is the regulation in force now; None if none is known. Shipped regulations are named
-    by their ids, issued ones by their titles.
+    `replaced_by` is the regulation in force now; None if none is known. Regulations shipped with
+    the program are named by their ids, and those that an office issued by their titles.
     """
 
     regulation: str
     since: date
     because: str | None
-    instead: str | None
+    replaced_by: str | None
 
     def words(self) -> str:
         """Return what is out of date, since when, and what is in force now."""
         reason = f" vì {self.because}" if self.because else ""
-        successor = f"the ledger has {self.instead}" if self.instead else "the ledger has none"
+        successor = (
+            f"the ledger has {self.replaced_by}" if self.replaced_by else "the ledger has none"
+        )
         return both(
             f"Quy định {self.regulation} không còn áp dụng từ ngày {viet_day(self.since)}{reason}; "
-            f"{replacement(self.instead)}",
+            f"{describe_replacement(self.replaced_by)}",
             f"Regulation {self.regulation} has not been in force since {self.since}; "
             f"{successor} to follow it",
         )
 
 
-def replacement(instead: str | None) -> str:
+def describe_replacement(instead: str | None) -> str:
     """Describe in Vietnamese the replacing regulation; an unofficial one is only a reference.
 
-    >>> replacement("sau-2025-07")
+    >>> describe_replacement("sau-2025-07")
     'chưa có văn bản thay thế; sổ cái chỉ có bản dựng tham khảo sau-2025-07'
     """
     if instead is None:
@@ -69,28 +71,29 @@ def replacement(instead: str | None) -> str:
 
 
 @cache
-def _endings() -> Mapping[str, Ended]:
+def _endings() -> Mapping[str, RegulationEnd]:
     raw = files(__package__).joinpath("validity.toml").read_text(encoding="utf-8")
     return {row.regulation: row for row in _Endings(**tomllib.loads(raw)).ended}
 
 
-def ending(rules: Regulation, successor: Regulation | None = None) -> Ended | None:
+def regulation_end(rules: Regulation, successor: Regulation | None = None) -> RegulationEnd | None:
     """Return when a regulation ends; None if it names no last day and none is known.
 
     An issued regulation ends at the latest when the `successor` that replaces it begins.
 
-    >>> str(ending(regulation("ha-dong-2024")).last_day)
+    >>> str(regulation_end(regulation("ha-dong-2024")).last_day)
     '2025-06-30'
     """
     if successor is not None:
         last = min(successor.valid_from - timedelta(days=1), rules.valid_to or date.max)
-        return Ended(regulation=rules.id, last_day=last, instead=successor.id)
+        return RegulationEnd(regulation=rules.id, last_day=last, instead=successor.id)
     listed_ending = _endings().get(rules.id)
     if rules.valid_to is None or (listed_ending and listed_ending.last_day <= rules.valid_to):
         return listed_ending
+    # A construction is a shipped stand-in for a successor whose official text was not found.
     constructions = {name: regulation(name).construction for name in SHIPPED}
     follows = (name for name, c in constructions.items() if c and c.follows == rules.id)
-    return Ended(regulation=rules.id, last_day=rules.valid_to, instead=next(follows, None))
+    return RegulationEnd(regulation=rules.id, last_day=rules.valid_to, instead=next(follows, None))
 
 
 def out_of_date(
@@ -99,16 +102,16 @@ def out_of_date(
     """Return since when a regulation is out of force on a day; None: it is in force.
 
     >>> out_of_date(regulation(), date(2025, 6, 30))
-    >>> out_of_date(regulation(), date(2025, 7, 1)).instead
+    >>> out_of_date(regulation(), date(2025, 7, 1)).replaced_by
     'sau-2025-07'
     """
-    end = ending(rules, successor)
+    end = regulation_end(rules, successor)
     if end is None or day <= end.last_day:
         return None
     since = end.last_day + timedelta(days=1)
     if rules.is_shipped:
         return OutOfDate(rules.id, since, end.because, end.instead)
-    instead = successor.known_beside(rules) if successor else end.instead
+    instead = successor.name_distinct_from(rules) if successor else end.instead
     return OutOfDate(f"«{rules.title}»", since, end.because, instead)
 
 
@@ -123,23 +126,23 @@ def status_on(rules: Regulation, day: date | None, successor: Regulation | None 
     expiry = out_of_date(rules, day, successor) if day else None
     if expiry is None:
         return rules.status
-    now = f"; {replacement(expiry.instead)}" if expiry.instead else ""
+    now = f"; {describe_replacement(expiry.replaced_by)}" if expiry.replaced_by else ""
     return f"{rules.status}; không còn áp dụng từ ngày {viet_day(expiry.since)}{now}"
 
 
-def newer_law(rules: Regulation) -> list[str]:
+def newer_law_warnings(rules: Regulation) -> list[str]:
     """Return a sentence for each law that is newer than one which a regulation rests on.
 
-    >>> newer_law(regulation("sau-2025-07"))[0][:51]
+    >>> newer_law_warnings(regulation("sau-2025-07"))[0][:51]
     'Sau văn bản 06/2022/QH15 đã có Luật số 06/2026/QH16'
     """
     source = rules.paper or rules.construction
-    bases = fold_marks(" ".join(source.legal_bases if source else ()))
+    bases = fold_accents(" ".join(source.legal_bases if source else ()))
     raw = files(__package__).joinpath("newer_law.toml").read_text(encoding="utf-8")
     sentences = []
     for law in tomllib.loads(raw)["laws"]:
-        older = [number for number in law["older"] if fold_marks(number) in bases]
-        if not older or fold_marks(law["number"]) in bases:
+        older = [number for number in law["older"] if fold_accents(number) in bases]
+        if not older or fold_accents(law["number"]) in bases:
             continue
         if rules.valid_to is None or law["since"] <= rules.valid_to:
             sentences.append(

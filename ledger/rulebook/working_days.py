@@ -19,39 +19,40 @@ if TYPE_CHECKING:
     from holidays.countries.vietnam import Vietnam
 
 
-class Year(NamedTuple):
+class YearSchedule(NamedTuple):
     """A year whose official schedule was compared, with the days the library lacks.
 
-    `open` are days of which it is not known whether they are worked.
+    `uncertain_days` are days of which it is not known whether they are worked.
     """
 
     source: str
-    off: frozenset[date]
-    working: frozenset[date]
-    open: frozenset[date]
+    days_off: frozenset[date]
+    working_days: frozenset[date]
+    uncertain_days: frozenset[date]
 
 
-def works(day: date) -> bool:
+def is_working_day(day: date) -> bool:
     """Return whether a day is a working day.
 
-    The Saturday before Tết is none, nor is Tết; a Saturday worked in exchange is.
+    The examples are a Friday, the Saturday before Tết, and a Saturday worked in exchange.
 
-    >>> works(date(2025, 1, 24)), works(date(2025, 1, 25)), works(date(2025, 4, 26))
+    >>> (is_working_day(date(2025, 1, 24)), is_working_day(date(2025, 1, 25)),
+    ...  is_working_day(date(2025, 4, 26)))
     (True, False, True)
     """
-    if (year := years().get(day.year)) is not None:
-        if day in year.off:
+    if (year := verified_years().get(day.year)) is not None:
+        if day in year.days_off:
             return False
-        if day in year.working:
+        if day in year.working_days:
             return True
     return _calendar().is_working_day(day)
 
 
-def certain(first: date, last: date) -> bool:
+def is_schedule_verified(first: date, last: date) -> bool:
     """Return whether the days off in a period were all checked against official schedules."""
-    schedules = [years().get(year) for year in range(first.year, last.year + 1)]
+    schedules = [verified_years().get(year) for year in range(first.year, last.year + 1)]
     return all(
-        year is not None and not any(first <= day <= last for day in year.open)
+        year is not None and not any(first <= day <= last for day in year.uncertain_days)
         for year in schedules
     )
 
@@ -62,7 +63,7 @@ def next_working_day(day: date) -> date:
     >>> str(next_working_day(date(2025, 1, 25)))
     '2025-02-03'
     """
-    while not works(day):
+    while not is_working_day(day):
         day += ONE_DAY
     return day
 
@@ -86,16 +87,17 @@ def before_working_days(day: date, count: int) -> date:
     """
     while count:
         day -= ONE_DAY
-        count -= works(day)
+        if is_working_day(day):
+            count -= 1
     return day
 
 
 @cache
-def years() -> Mapping[int, Year]:
+def verified_years() -> Mapping[int, YearSchedule]:
     """Return the years whose official schedule was compared."""
     text = files("ledger.rulebook").joinpath("working_days.toml").read_text("utf-8")
     return {
-        entry["year"]: Year(
+        entry["year"]: YearSchedule(
             entry["source"],
             frozenset(entry.get("off", ())),
             frozenset(entry.get("working", ())),

@@ -1,4 +1,4 @@
-"""Read the spreadsheets that offices send (bảng của cơ quan): CSV, TSV, XLSX, XLS and ODS.
+"""Read the tables that offices send (bảng của cơ quan): CSV, TSV, XLSX, XLS, ODS and DOCX.
 
     bytes and name -> sheets -> the table that has the wanted headings -> rows, errors, questions
 

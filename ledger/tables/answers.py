@@ -13,7 +13,7 @@ from ledger.kernel.refusals import Invalid
 from ledger.tables.faults import FileFault
 from ledger.tables.files.sheets import Sheet
 from ledger.tables.grids import SheetGrid
-from ledger.tables.questions import CHOICE, QUESTIONS, RULING, RowConfirmation
+from ledger.tables.questions import CHOICE_PREFIX, QUESTIONS, RULING_PREFIX, RowConfirmation
 
 
 @dataclass(eq=False)
@@ -33,7 +33,7 @@ def parse_choices(choices: Iterable[str] | None) -> tuple[tuple[str, str], ...]:
     answers_by_key: dict[str, str] = {}
     for choice in choices or ():
         key, _, answer = choice.partition("=")
-        if not (key.startswith((CHOICE, RULING)) and answer):
+        if not (key.startswith((CHOICE_PREFIX, RULING_PREFIX)) and answer):
             says = (
                 f"--choose {choice}: không có câu hỏi này; hãy chép CÂU_HỎI=TRẢ_LỜI từ lời báo lỗi"
             )
@@ -80,7 +80,7 @@ def answers_in(fields: Mapping[str, str]) -> dict[str, str]:
     return {
         key: text
         for key, text in filled_fields.items()
-        if key in QUESTIONS or key.startswith((CHOICE, RULING))
+        if key in QUESTIONS or key.startswith((CHOICE_PREFIX, RULING_PREFIX))
     }
 
 

@@ -35,7 +35,7 @@ _ISO_DAY = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _DEFAULTS = (datetime(2000, 1, 1), datetime(2004, 3, 3))  # noqa: DTZ001 — only their days count
 
 
-class _Words(parser.parserinfo):
+class _VietnameseParserInfo(parser.parserinfo):
     """dateutil's English words, with the Vietnamese ones."""
 
     JUMP = [*parser.parserinfo.JUMP, "ngày", "ngay", "năm", "nam", "lúc"]  # noqa: RUF012
@@ -46,7 +46,7 @@ class _Words(parser.parserinfo):
         return year if century_specified or year > 99 else 2000 + year  # noqa: PLR2004
 
 
-_WORDS = _Words()
+_PARSER_INFO = _VietnameseParserInfo()
 
 
 def day_in_text(text: str) -> date | None:
@@ -77,13 +77,15 @@ def _moment_in(text: str) -> datetime | None:
         return None
     text = _VIETNAMESE_TIME.sub(lambda match: f":{match[1] or 0:0>2}", text)
     text = _LEFT_OUT.sub("", _VIETNAMESE_MONTH.sub(_english_month, text))
-    has_month_name = any(map(_WORDS.month, re.findall(r"[A-Za-z]+", text)))
+    has_month_name = any(map(_PARSER_INFO.month, re.findall(r"[A-Za-z]+", text)))
     if not (has_month_name or _ISO_DAY.search(text)):
         return None
     try:
         # Parse with two different defaults: the results differ if the text lacks a part.
         moment, other = (
-            parser.parse(text, _WORDS, default=default, dayfirst=has_month_name, tzinfos=_zone)
+            parser.parse(
+                text, _PARSER_INFO, default=default, dayfirst=has_month_name, tzinfos=_zone
+            )
             for default in _DEFAULTS
         )
         # The year must follow the day unless it has four digits: 32-Dec-24 is no day of 2032.
@@ -96,7 +98,7 @@ def _moment_in(text: str) -> datetime | None:
 
 
 def _english_month(match: re.Match[str]) -> str:
-    return _WORDS.MONTHS[_MONTH_NUMBERS[match[1].lower()] - 1][0]
+    return _PARSER_INFO.MONTHS[_MONTH_NUMBERS[match[1].lower()] - 1][0]
 
 
 def _zone(name: str | None, offset: int | None) -> tzinfo | None:

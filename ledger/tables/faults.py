@@ -38,7 +38,7 @@ class FileFault(NamedTuple):
     heading: str = ""
     question: str = ""
     asked: FileQuestion | None = None
-    in_word: str = ""
+    word_location: str = ""
     """Its table and row in a Word file, which shows neither sheets nor cells."""
 
     @property
@@ -49,8 +49,8 @@ class FileFault(NamedTuple):
         'diem.xlsx, trang «Mẫu Hưng», ô D11'
         """
         place = self.file
-        if self.in_word:
-            return f"{place}, {self.in_word}, cột {printable_excerpt(self.column)}"
+        if self.word_location:
+            return f"{place}, {self.word_location}, cột {printable_excerpt(self.column)}"
         if self.sheet:
             place += f", trang «{printable_excerpt(self.sheet)}»"
         if self.sheet and self.cell:
@@ -118,7 +118,7 @@ class FileFault(NamedTuple):
         return both(str(self), f"{self.english_place}{content}: {says}{accepts}")
 
 
-class Detail(Bilingual):
+class MinorRemark(Bilingual):
     """A remark that cannot change a result, so a command may print it only with `--all`."""
 
     __slots__ = ()
@@ -131,10 +131,10 @@ class Detail(Bilingual):
 def remark_on(file: str, says: str) -> str:
     """Return a remark with the name of its file, in both languages."""
     remark = join_messages(": ", [file, mark_untranslated(says)])
-    return Detail(remark) if isinstance(says, Detail) else remark
+    return MinorRemark(remark) if isinstance(says, MinorRemark) else remark
 
 
-def given_up(file: str, unchecked_rows: int) -> FileFault:
+def too_many_faults(file: str, unchecked_rows: int) -> FileFault:
     """Return the fault that says checking stopped because the file has too many faults."""
     says = both(
         f"đã có {MOST_FAULTS} lỗi nên dừng lại; còn {unchecked_rows} dòng chưa kiểm tra",
@@ -166,7 +166,7 @@ class FaultyFiles(Invalid):
             )
         super().__init__(join_messages("\n", lines))
         self.faults = faults
-        self.unjudged = skipped_checks
+        self.skipped_checks = skipped_checks
 
 
 def printable_excerpt(content: str) -> str:

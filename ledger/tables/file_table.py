@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from ledger.kernel.bilingual import both
 from ledger.tables.cells import Reader
 from ledger.tables.faults import FileFault, questions_of
-from ledger.tables.files.sheets import Sheet, letters
+from ledger.tables.files.sheets import Sheet, column_letters
 from ledger.tables.headings import Header, header_of
 from ledger.tables.questions import FileQuestion
 from ledger.text.unreadable import UnreadableFile
@@ -22,10 +22,10 @@ class Column(NamedTuple):
 
     `optional`: the column may be missing. `blank`: its cells may be empty.
 
-    `asked`: if the headings of two columns fit, a person says which is meant. Otherwise the
-    better heading wins, and the other column is reported as left out.
+    `asks_if_ambiguous`: if the headings of two columns fit, a person says which is meant. Otherwise
+    the better heading wins, and the other column is reported as left out.
 
-    `above`: the text above the table may give one value for all rows instead, such as the
+    `may_be_in_title`: the text above the table may give one value for all rows instead, such as the
     year.
 
     `personal`: it holds personal data, so the record of a manual correction does not quote
@@ -37,17 +37,17 @@ class Column(NamedTuple):
     optional: bool = False
     blank: bool = False
     headings: tuple[str, ...] = ()
-    asked: bool = False
-    above: bool = False
+    asks_if_ambiguous: bool = False
+    may_be_in_title: bool = False
     personal: bool = False
 
     @property
-    def called(self) -> str:
+    def usual_heading(self) -> str:
         """Return its usual heading."""
         return self.headings[0] if self.headings else self.name
 
 
-def spare(name: str, reader: Reader, *headings: str, personal: bool = False) -> Column:
+def optional_column(name: str, reader: Reader, *headings: str, personal: bool = False) -> Column:
     """Return an optional column whose cells may also be empty."""
     return Column(name, reader, optional=True, blank=True, headings=headings, personal=personal)
 
@@ -63,7 +63,7 @@ def whole_header(sheet: Sheet, columns: Sequence[Column]) -> Header | None:
 class Layout:
     """The expected name and columns of a file. `units` has the known units' names, by code.
 
-    `years` are those of the season. `telling` are the headings of columns that are not
+    `years` are those of the season. `significant_headings` are the headings of columns that are not
     imported, although any word in them could change a result, so a person is asked about
     them.
     """
@@ -72,14 +72,14 @@ class Layout:
     columns: tuple[Column, ...]
     units: Mapping[str, str] = field(default_factory=dict, compare=False)
     years: Sequence[int] = field(default=(), compare=False)
-    telling: tuple[str, ...] = ()
+    significant_headings: tuple[str, ...] = ()
 
     @property
     def names(self) -> str:
         """Return the columns' names, with optional ones in brackets."""
         return ", ".join(f"[{c.name}]" if c.optional else c.name for c in self.columns)
 
-    def lacking(self, missing: Collection[str]) -> str:
+    def describe_missing(self, missing: Collection[str]) -> str:
         """Return in English which required columns are missing, each with its English headings."""
         names = []
         for column in self.columns:
@@ -98,7 +98,7 @@ class TablePart:
     """
 
     sheet: str = ""
-    places: Mapping[str, int] = field(default_factory=dict)
+    column_indexes: Mapping[str, int] = field(default_factory=dict)
     headings: Mapping[str, str] = field(default_factory=dict)
     file: str = ""
 
@@ -109,19 +109,19 @@ class FileRow:
 
     line: int
     cells: Mapping[str, Any]
-    broken: frozenset[str] = frozenset()
+    unreadable_columns: frozenset[str] = frozenset()
     part: TablePart = field(default_factory=TablePart)
     times: tuple[tuple[str, time], ...] = ()
     """The columns whose day came with a time, each with that time."""
 
     @property
-    def sound(self) -> bool:
+    def is_readable(self) -> bool:
         """Return whether every cell could be read."""
-        return not self.broken
+        return not self.unreadable_columns
 
-    def reads(self, *columns: str) -> bool:
+    def could_read(self, *columns: str) -> bool:
         """Return whether the cells in some columns could be read, empty or not."""
-        return self.broken.isdisjoint(columns)
+        return self.unreadable_columns.isdisjoint(columns)
 
     def __getitem__(self, column: str) -> Any:  # noqa: ANN401 — each column has its own type
         """Return a cell; None if it is empty, missing or unreadable."""
@@ -141,15 +141,15 @@ class FileTable:
     readable: bool = True
     faults: list[FileFault] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
-    named: str = ""
-    _found: dict[object, Any] = field(default_factory=dict, repr=False, compare=False)
-    """Cache for `rows_by` and `reads`; the rows never change."""
+    file_name: str = ""
+    _cache: dict[object, Any] = field(default_factory=dict, repr=False, compare=False)
+    """Cache for `rows_by` and `could_read`; the rows never change."""
     totals: tuple[FileRow, ...] = ()
 
     @property
     def file(self) -> str:
         """Return the name of the file that was read."""
-        return self.named or self.layout.file
+        return self.file_name or self.layout.file
 
     @property
     def place(self) -> str:
@@ -172,23 +172,23 @@ class FileTable:
         return {name: heading for part in parts for name, heading in part.headings.items()}
 
     def rows_by(self, column: str) -> Mapping[Any, Sequence[FileRow]]:
-        """Return the rows by their value in a column, in order; None for unreadable cells."""
-        if column not in self._found:
+        """Return the rows by their value in a column; empty and unreadable cells are under None."""
+        if column not in self._cache:
             rows: dict[Any, list[FileRow]] = {}
             for row in self.rows:
                 rows.setdefault(row[column], []).append(row)
-            self._found[column] = rows
-        return self._found[column]  # type: ignore[no-any-return]
+            self._cache[column] = rows
+        return self._cache[column]  # type: ignore[no-any-return]
 
     def knows_all(self, column: str) -> bool:
         """Return whether every row has a readable, non-empty value in a column."""
         return self.readable and None not in self.rows_by(column)
 
-    def reads(self, *columns: str) -> bool:
+    def could_read(self, *columns: str) -> bool:
         """Return whether the cells of all rows in some columns could be read, empty or not."""
-        if columns not in self._found:
-            self._found[columns] = all(row.reads(*columns) for row in self.rows)
-        return self.readable and bool(self._found[columns])
+        if columns not in self._cache:
+            self._cache[columns] = all(row.could_read(*columns) for row in self.rows)
+        return self.readable and bool(self._cache[columns])
 
     def fault(
         self, row: FileRow, column: str, says: str, content: str | None, accepts: str | None = None
@@ -208,9 +208,9 @@ def fault_at(
     accepts: str | None = None,
     question: str = "",
 ) -> FileFault:
-    """Return an error with its place as the file's program shows it."""
+    """Return an error with its location as a spreadsheet program shows it, such as cell B7."""
     heading = part.headings.get(column, "")
-    cell = f"{letters(part.places.get(column, 0))}{line}" if line else ""
+    cell = f"{column_letters(part.column_indexes.get(column, 0))}{line}" if line else ""
     return FileFault(
         file, line, column, says, content, accepts, part.sheet, cell, heading, question
     )
@@ -219,11 +219,14 @@ def fault_at(
 def unreadable_table(layout: Layout, file: str, error: UnreadableFile) -> FileTable:
     """Return a table of which nothing could be read."""
     fault = FileFault(file, error.line, "", error.says, accepts=error.accepts)
-    return FileTable(layout, readable=False, faults=[fault], named=file)
+    return FileTable(layout, readable=False, faults=[fault], file_name=file)
 
 
-def together(tables: Sequence[FileTable]) -> FileTable:
-    """Return the tables of several files as one; each row keeps the name of its file."""
+def merge_tables(tables: Sequence[FileTable]) -> FileTable:
+    """Return the tables of several files as one; each row keeps the name of its file.
+
+    If there are several, the result has their faults, but not their remarks or totals.
+    """
     first, *others = tables
     if not others:
         return first

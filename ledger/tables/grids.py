@@ -41,12 +41,12 @@ class SheetGrid:
     header_rows: tuple[int, ...] = ()
     values: dict[tuple[int, int], str] = field(default_factory=dict)
 
-    def took(self, row: int, role: str, note: str = "") -> None:
+    def note_role(self, row: int, role: str, note: str = "") -> None:
         """Store the role in which a row was read (see `ROW_ROLES`); the last call wins."""
         if self.key:
             self.roles[row] = role, note
 
-    def records(self, row: int, column: int | None, value: object) -> None:
+    def note_value(self, row: int, column: int | None, value: object) -> None:
         """Store, for display, the value that will be imported from a cell."""
         if not self.key or column is None or row in self.header_rows:
             return

@@ -1,14 +1,14 @@
-"""Let columns of codes also accept the name of a unit or cluster, as people often write it."""
+"""Let an imported table give a unit's or cluster's name in a column that expects its code."""
 
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import wraps
 
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.cells import BadCell, NearName, Reader, a_code, words
+from ledger.tables.cells import BadCell, NearName, Reader, a_code, cell_text
 from ledger.tables.file_table import Layout
 from ledger.tables.files.sheets import Cell
-from ledger.text.names import suggestion, unit_named
+from ledger.text.names import suggest_units, unit_named
 
 
 def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) -> Layout:
@@ -23,9 +23,9 @@ def accepting_names(layout: Layout, by_name: Mapping[str, Mapping[str, str]]) ->
             try:
                 return a_code(cell, answers)
             except BadCell:
-                if code := unit_named(words(cell), names, keep_brackets=True):
+                if code := unit_named(cell_text(cell), names, keep_brackets=True):
                     return code
-                if hint := suggestion(words(cell), names):
+                if hint := suggest_units(cell_text(cell), names):
                     raise NearName(names, hint) from None
                 raise
 

@@ -1,7 +1,8 @@
-"""Let a person overrule the reader (sửa cách đọc): what a column or a row is, what a cell says.
+"""Let a person overrule the table parser (sửa cách đọc) on a column, a row or a cell's text.
 
-A ruling is an answer like any other. Its key is that of its sheet, followed by a column (`D`), a
-row (`11`) or a cell (`D11`). The file itself is never changed.
+Such an override, a "ruling", is stored among the person's answers to the parser's questions. Its
+key is that of its sheet, followed by a column (`D`), a row (`11`) or a cell (`D11`). A sheet's
+"grid" holds its rulings and how the parser read it. The file itself is never changed.
 """
 
 from collections.abc import Iterator
@@ -11,12 +12,12 @@ from hashlib import sha256
 
 from ledger.kernel import patterns as re
 from ledger.tables.answers import Answers, Preview
-from ledger.tables.cells import words
+from ledger.tables.cells import cell_text
 from ledger.tables.faults import FileFault, printable_excerpt
-from ledger.tables.files.sheets import Sheet, SheetRow, Sheets, letters
+from ledger.tables.files.sheets import Sheet, SheetRow, Sheets, column_letters
 from ledger.tables.grids import IGNORED, ROW_ROLES, SheetGrid
 from ledger.tables.personal import looks_personal
-from ledger.tables.questions import RULING
+from ledger.tables.questions import RULING_PREFIX
 
 EMPTIED = "(trống)"
 """The ruling on a cell that is to be read as blank."""
@@ -24,13 +25,16 @@ _PLACE = re.compile(r"([A-Z]{0,2})([0-9]{0,7})")
 
 
 def apply_rulings(sheets: Sheets, answers: Answers) -> Sheets:
-    """Return the sheets with grids and corrected cells; store the originals in the preview."""
+    """Return the sheets with grids and corrected cells; store the originals in the preview.
+
+    Without a preview, rulings are ignored and the sheets are returned unchanged.
+    """
     if answers.preview is None:
         return sheets
     new_sheets = []
     for sheet in sheets.sheets:
         grid = SheetGrid(
-            f"{RULING}{sha256(repr((sheets.file, sheet.name)).encode()).hexdigest()[:8]}-"
+            f"{RULING_PREFIX}{sha256(repr((sheets.file, sheet.name)).encode()).hexdigest()[:8]}-"
         )
         for key, value in answers.chosen:
             if key.startswith(grid.key):
@@ -64,13 +68,13 @@ def _corrected_row(row: SheetRow, grid: SheetGrid) -> SheetRow:
     return SheetRow(row.number, [cells.get(index, "") for index in range(max(cells) + 1)])
 
 
-def not_followed(preview: Preview) -> Iterator[FileFault]:
-    """Yield an error for each row or column that cannot be read as it was ruled."""
+def unmet_ruling_faults(preview: Preview) -> Iterator[FileFault]:
+    """Yield an error for each column, line or group row that was not read as ruled."""
     for (file, name), sheet in preview.sheets.items():
         for index, heading in sheet.grid.ruled_columns.items():
             if heading != IGNORED and index not in sheet.grid.meanings:
                 says = (
-                    f"ở bảng kiểu này, cột {letters(index)} không "
+                    f"ở bảng kiểu này, cột {column_letters(index)} không "
                     f"đọc được là «{printable_excerpt(heading)}»"
                 )
                 yield FileFault(file, 0, "", says, sheet=name)
@@ -82,7 +86,7 @@ def not_followed(preview: Preview) -> Iterator[FileFault]:
                 yield FileFault(file, row, "", f"{says}: {reason}" if reason else says, sheet=name)
 
 
-def rulings_said(preview: Preview) -> list[str]:
+def describe_all_rulings(preview: Preview) -> list[str]:
     """Describe each ruling in Vietnamese, with its file and sheet.
 
     This is recorded, so it has no person's data (ADR 14). A row is named by its number, and a cell
@@ -96,7 +100,7 @@ def rulings_said(preview: Preview) -> list[str]:
 
 
 def _anonymous_name(name: str) -> str:
-    """Return the name of a file or a sheet, unless it seems to have a person's."""
+    """Return a file's or sheet's name, or a placeholder if it seems to have personal data."""
     return "(có tên người)" if name and looks_personal(name.replace("_", " ")) else name
 
 
@@ -104,16 +108,16 @@ def _describe_rulings(sheet: Sheet) -> Iterator[str]:
     grid = sheet.grid
     for index, heading in sorted(grid.ruled_columns.items()):
         read_as = "bỏ qua" if heading == IGNORED else f"đọc là «{printable_excerpt(heading)}»"
-        yield f"cột {letters(index)}: {read_as}"
+        yield f"cột {column_letters(index)}: {read_as}"
     for row in sheet.rows if grid.ruled_rows or grid.ruled_cells else ():
         if role := grid.ruled_rows.get(row.number):
             read_as = "bỏ qua" if role == "out" else f"đọc là {ROW_ROLES[role].lower()}"
             yield f"dòng {row.number}: {read_as}"
         for (number, index), value in grid.ruled_cells.items():
             if number == row.number:
-                old_text = "".join(map(words, (row.cells or ())[index : index + 1]))
+                old_text = "".join(map(cell_text, (row.cells or ())[index : index + 1]))
                 change = _describe_change(grid, number, index, old_text, value)
-                yield f"ô {letters(index)}{number}: {change}"
+                yield f"ô {column_letters(index)}{number}: {change}"
 
 
 def _describe_change(grid: SheetGrid, row: int, column: int, *texts: str) -> str:

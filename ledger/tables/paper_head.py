@@ -1,8 +1,12 @@
 """Read a document's title, issuer, number and date from the text around its table.
 
-That text is the "head" (phần đầu văn bản) of a "paper", an official document. A "body" is an
-organisation, the "owner" is the unit that the table is about, and a "dateline" is a line such
-as «Hà Nội, ngày 5 tháng 12 năm 2024».
+That text is the "head" (phần đầu văn bản) of a "paper", an official document. It usually has a
+letterhead with the issuer below its parent organisation, a number («Số: 15/QĐ-UBND»), a "dateline"
+(«Hà Nội, ngày 5 tháng 12 năm 2024») and a title. Each is found by the words that it starts with.
+Patterns without diacritics match `normalised_text`, which drops diacritics, case and punctuation.
+
+A "body" is an organisation, and the "owner" is the unit (competing organisation) that the table is
+about. `names` maps the units' codes to their names.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -13,9 +17,9 @@ from unicodedata import normalize
 
 from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day
-from ledger.tables.cells import typed_day, words
+from ledger.tables.cells import cell_text, typed_day
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow
-from ledger.tables.headings import LOOKED_AT, Header, is_figure, plain
+from ledger.tables.headings import HEADER_SEARCH_ROWS, Header, is_figure, normalised_text
 from ledger.text.names import Namesakes, is_collective, unit_in_head, unit_named
 
 _DAY = re.compile(r"\bngay\b[ 0-9]*(?:thang\b[ 0-9]*)?nam 20\d\d")
@@ -50,6 +54,7 @@ _ATTACHED = re.compile(
     r"(?i).*\bkèm theo (?!(?:\w+ ){0,2}(?:tiền|này)\b|(?:\w+ )?thưởng)(\D+\d[^()]*)\)?\.?"
 )
 """«Attached to <document>». Excludes prize money (tiền thưởng) and «this decision» (… này)."""
+# The heading of a column that lists organisations, such as «Tên đơn vị».
 _NAMES_BELOW = re.compile(
     r"(?:ten )?(?:don vi|tap the|to chuc|chi bo|dang bo)(?: co so| dang| ca nhan| chi bo| dang bo)*"
 )
@@ -90,7 +95,7 @@ class TableHead(NamedTuple):
         return f"{kind} số {number}" + (f" ngày {self.day:%d/%m/%Y}" if self.day else "")
 
     @property
-    def sent_as(self) -> tuple[str, date | None]:
+    def citation_and_day(self) -> tuple[str, date | None]:
         """Return this document's citation and date, or else those of its covering report.
 
         Any other kind of document to which it is attached has more likely issued the blank
@@ -100,11 +105,11 @@ class TableHead(NamedTuple):
             return self.paper, self.day
         return self.document.partition(" của ")[0], printed_day(self.document)
 
-    def named(self, names: Mapping[str, str]) -> str | None:
+    def unit_code(self, names: Mapping[str, str]) -> str | None:
         """Return the code of the only one of `names` that the head names exactly, or None."""
         return unit_in_head(self.lines, "", names)
 
-    def says_more(self, names: Mapping[str, str]) -> bool:
+    def owner_has_longer_name(self, names: Mapping[str, str]) -> bool:
         """Return whether the owner's name merely contains one of `names`.
 
         «Công đoàn phường Mẫu» is the trade union of the ward «phường Mẫu», not the ward.
@@ -115,66 +120,78 @@ class TableHead(NamedTuple):
         return not is_whole and bool(unit_in_head([owner], "", names))
 
     def owner(self, names: Mapping[str, str]) -> str:
-        """Return the text that most likely names the unit, to ask about if `named` fails."""
-        namesakes, lines = Namesakes(names), self.lines[::-1]
+        """Return the text that most likely names the unit, to ask about if `unit_code` fails."""
+        namesakes = Namesakes(names)
+        bottom_up = self.lines[::-1]
         parent = _first_match(_ISSUER, self.lines)
-        bodies = (line for line in lines if is_collective(line) and line != parent)
-        likely = (*filter(namesakes.of, lines), *bodies, "")
-        return _first_match(_OWNER, lines) or (self.issuer if self.says_more(names) else likely[0])
+        bodies = (line for line in bottom_up if is_collective(line) and line != parent)
+        candidates = [*filter(namesakes.similar_to, bottom_up), *bodies]
+        if labelled_owner := _first_match(_OWNER, bottom_up):  # «Đơn vị: …» (unit: …)
+            return labelled_owner
+        if self.owner_has_longer_name(names):
+            return self.issuer
+        return candidates[0] if candidates else ""
 
 
 def paper_head(sheet: Sheet, header: Header | None = None) -> TableHead:
     """Parse the text above `header`; without a header, the text above the first table-like row."""
-    top, end = sheet.rows[:LOOKED_AT], sheet.rows[:-LOOKED_AT:-1]
-    # A title that reads like a heading, as «Thành tích năm 2024», is a header's first row.
-    if header and header.first < header.last and len(_texts([top[header.first]])) == 1:
-        header = header._replace(first=header.first + 1)
-    cells = _texts(top[: header.first] if header else takewhile(_is_prose, top))
+    top = sheet.rows[:HEADER_SEARCH_ROWS]
+    # A title such as «Thành tích năm 2024» can be mistaken for the header's first row; undo that.
+    if header and header.first_row < header.last_row and len(_texts([top[header.first_row]])) == 1:
+        header = header._replace(first_row=header.first_row + 1)
+    cells = _texts(top[: header.first_row] if header else takewhile(_is_prose, top))
     lines = [" ".join(text.split()) for text in cells]
-    # In Word, the dateline and the signatures of one table stand above the next.
-    last_signer = max((n for n, line in enumerate(lines) if _SIGNER.match(line)), default=0)
-    around = "\n".join(cells[last_signer:] + _texts(takewhile(_is_prose, end))).split("\n")
-    if _first_match(_NUMBER, lines[:last_signer]) and not _first_match(
-        _NUMBER, lines[last_signer:]
-    ):
-        around += lines  # the table is the annex of the paper that is signed above it
     title = _first_match(_TITLE, lines)
     # A table of two columns without figures looks like prose, but its rows name no issuer.
-    above = sum(len(_texts([row])) for row in takewhile(lambda row: not _heads_names(row), top))
+    rows_above_names = takewhile(lambda row: not _heads_names(row), top)
+    letterhead_end = sum(len(_texts([row])) for row in rows_above_names)
     return TableHead(
         lines,
         title,
-        next((span for line in (title, *lines) for span in years_in(line)), ()),
-        typed_day(_first_match(_DATELINE, (" ".join(line.split()) for line in around))),
-        _first_match(_ATTACHED, lines),
-        _issuer(cells[:above]) or _first_match(_ISSUER, lines[:above]),
+        years=next((span for line in (title, *lines) for span in years_in(line)), ()),
+        day=_dateline_day(sheet, cells, lines),
+        document=_first_match(_ATTACHED, lines),
+        issuer=_issuer(cells[:letterhead_end]) or _first_match(_ISSUER, lines[:letterhead_end]),
     )
+
+
+def _dateline_day(sheet: Sheet, cells: list[str], lines: list[str]) -> date | None:
+    """Return a table's date. `cells` are the texts above it; `lines` has each on a single line."""
+    # In Word, the text above a table may include the previous table's dateline and signatures.
+    last_signer = max((n for n, line in enumerate(lines) if _SIGNER.match(line)), default=0)
+    last_rows_upwards = sheet.rows[:-HEADER_SEARCH_ROWS:-1]
+    texts_below = _texts(takewhile(_is_prose, last_rows_upwards))
+    candidates = "\n".join(cells[last_signer:] + texts_below).split("\n")
+    number_above = _first_match(_NUMBER, lines[:last_signer])
+    if number_above and not _first_match(_NUMBER, lines[last_signer:]):
+        candidates += lines  # the table is the annex of the paper that is signed above it
+    return typed_day(_first_match(_DATELINE, (" ".join(line.split()) for line in candidates)))
 
 
 def _heads_names(row: SheetRow) -> bool:
     """Return whether a row is the header of a list of bodies."""
     texts = _texts([row])
     is_label = ":" in "".join(texts) or any(map(_ISSUER.match, texts[1:]))
-    return not is_label and any(_NAMES_BELOW.fullmatch(plain(text)) for text in texts)
+    return not is_label and any(_NAMES_BELOW.fullmatch(normalised_text(text)) for text in texts)
 
 
 def _issuer(cells: Iterable[str]) -> str:
     """Return the last body above number and title; its name may take several lines of a cell."""
     issuer = ""
     for cell in cells:
-        goes_on = False
+        may_continue = False
         for line in (" ".join(line.split()) for line in cell[:500].split("\n")):
             if _TITLE.match(line) or (_BELOW_LETTERHEAD.match(line) and not _DATELINE.match(line)):
                 return issuer
             if _OFFICE.match(line):
-                issuer, goes_on = line, True
-            elif goes_on and plain(line):
+                issuer, may_continue = line, True
+            elif may_continue and normalised_text(line):
                 issuer += f" {line}"
     return issuer
 
 
 def draft_word(lines: Iterable[str]) -> str:
-    """Return «dự thảo» or «dự kiến» as some titles or headings have it; else nothing."""
+    """Return «dự thảo» (draft) or «dự kiến» (tentative) if a title has it; otherwise ""."""
     return _first_match(_DRAFT, (" ".join(normalize("NFC", line).split()) for line in lines))
 
 
@@ -188,12 +205,12 @@ def prose_of(sheet: Sheet) -> list[str]:
     paragraphs = []
     for index, text in alone:
         is_prose = text.endswith(".") or not (table[0] <= index <= table[-1] or text.isupper())
-        if is_prose and not is_signing([text]):
+        if is_prose and not is_dateline_or_signers([text]):
             paragraphs.append(text)
     return paragraphs
 
 
-def is_signing(cells: Sequence[Cell]) -> bool:
+def is_dateline_or_signers(cells: Sequence[Cell]) -> bool:
     """Return whether a row has nothing but a dateline, or the titles of those who sign."""
     return all(
         _SIGNER.match(text) or _first_match(_DATELINE, [text])
@@ -202,7 +219,9 @@ def is_signing(cells: Sequence[Cell]) -> bool:
 
 
 def _texts(rows: Iterable[SheetRow]) -> list[str]:
-    return [normalize("NFC", text) for row in rows for text in map(words, row.cells or ()) if text]
+    return [
+        normalize("NFC", text) for row in rows for text in map(cell_text, row.cells or ()) if text
+    ]
 
 
 def _is_prose(row: SheetRow) -> bool:
@@ -223,7 +242,7 @@ def years_in(title: str, *, bare: bool = False) -> list[list[int]]:
     """
     if "20" not in title:
         return []
-    text = _DAY.sub("", _CITES.sub("", plain(title.replace("(", " ").replace(")", " "))))
+    text = _DAY.sub("", _CITES.sub("", normalised_text(title.replace("(", " ").replace(")", " "))))
     spans = (_ONLY_YEARS if bare else _YEARS).findall(text)
     return [[int(year) for year in span if year] for span in spans]
 

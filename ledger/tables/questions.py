@@ -1,7 +1,10 @@
 """Define the questions (câu hỏi) about an ambiguous file: `1.000` can be one or one thousand.
 
-The reader never guesses. A page shows the question and reads the file again with the answer. A
-command refuses the file and names the option that answers it.
+The importer never guesses. A web page shows the question and reads the file again with the answer.
+The command line refuses the file and names the option that answers it.
+
+A doubtful list that was read from sentences is confirmed by checkboxes ("ticks"): each name has a
+number and each of its options a letter, so `2b` gives the second name its second option.
 """
 
 from collections.abc import Sequence
@@ -9,15 +12,15 @@ from typing import Literal, NamedTuple
 
 from ledger.kernel.bilingual import both
 
-Key = Literal["decimal", "dates", "year", "unit"]
-CHOICE = "chon-"
-"""Begins the key of each question whose candidates come from the file (`candidates.py`)."""
-TICKS = f"{CHOICE}dong-"
+QuestionKey = Literal["decimal", "dates", "year", "unit"]
+CHOICE_PREFIX = "chon-"
+"""Begins the key of each question whose candidates come from the file (`choice_questions.py`)."""
+TICKS_PREFIX = f"{CHOICE_PREFIX}dong-"
 """Begins the key of each confirmation of rows (`prose_confirming.py`)."""
-NAMES = f"{CHOICE}ten-dong-"
+NAME_EDIT_PREFIX = f"{CHOICE_PREFIX}ten-dong-"
 """Begins the key of each name that is edited in such a confirmation."""
-RULING = "sua-"
-"""Begins the key of each ruling (`overruling.py`)."""
+RULING_PREFIX = "sua-"
+"""Begins the key of each manual override of how a column, row or cell is read (`overruling.py`)."""
 
 
 class FileQuestion(NamedTuple):
@@ -33,7 +36,7 @@ class FileQuestion(NamedTuple):
 
 
 class RowTick(NamedTuple):
-    """One option for a name, such as an award; `code` identifies both, as in `2b`."""
+    """One option for a name: its code (`2b`), its label, and the cells of the row that it gives."""
 
     code: str
     says: str
@@ -51,7 +54,10 @@ class NameChoice(NamedTuple):
 
 
 class RowConfirmation(NamedTuple):
-    """A document's paragraphs, each with its names. `preset` has the ticks that need no answer."""
+    """The question that confirms a list: why it is asked, and each paragraph with its names.
+
+    `preset` has the codes of the options that are ticked by default, `ticked` the current ones.
+    """
 
     key: str
     asks: str

@@ -27,21 +27,21 @@ def is_ditto(cell: Cell) -> bool:
     return isinstance(cell, str) and bool(_DITTO.fullmatch(normalize("NFC", cell.strip())))
 
 
-def is_none(text: str) -> bool:
+def says_none(text: str) -> bool:
     """Return whether a cell is blank, or says that there is nothing.
 
-    >>> [is_none(text) for text in ("", "–", "Chưa có.", "Không hoàn thành")]
+    >>> [says_none(text) for text in ("", "–", "Chưa có.", "Không hoàn thành")]
     [True, True, True, False]
     """
     return bool(_NONE.fullmatch(normalize("NFC", " ".join(text.split()))))
 
 
-def several(text: str, begins: str, always: str = ";") -> list[str]:
+def split_items(text: str, begins: str, always: str = ";") -> list[str]:
     r"""Split a cell into items. Commas, «và» and line breaks split only before a `begins` match.
 
-    >>> several("- Bằng khen của Bộ Văn hóa,\nThể thao và Du lịch\n- Giấy khen", AWARD_BEGINS)
+    >>> split_items("- Bằng khen của Bộ Văn hóa,\nThể thao và Du lịch\n- Giấy khen", AWARD_BEGINS)
     ['Bằng khen của Bộ Văn hóa, Thể thao và Du lịch', 'Giấy khen']
     """
     between = rf"(?i){always}|(?:^|\n) ?{_BULLET}|(?:[,;.\n/+&]|\svà\s| [-–] )\s?(?={begins})"
     parts = re.split(between, re.sub(" +", " ", normalize("NFC", text)))
-    return [" ".join(part.split()).strip(",;") for part in parts if not is_none(part)]
+    return [" ".join(part.split()).strip(",;") for part in parts if not says_none(part)]

@@ -8,6 +8,11 @@ it needs, so a signature is no error.
 A "fault" is an error or an unanswered question; a "remark" is a note that blocks nothing. A
 "part" is the table on one sheet, and `places` maps column names to indexes. A row is "ruled" if
 a person set its role by hand, and "meant" unless they excluded it.
+
+A `Layout` lists the expected columns, each with a `reader` that parses its cells. What is unclear
+becomes a question, and the file is read again with the person's `Answers`. A sheet's `grid` holds
+their choices and what the preview shows. `says` is a message, or a heading's text; `both` pairs a
+Vietnamese message with its English.
 """
 
 from collections import Counter
@@ -23,31 +28,37 @@ from unicodedata import normalize
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both, extend_message, join_messages
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.candidates import (
-    choose,
-    column_of,
-    confirmed_unit,
-    remark,
-    with_chosen_columns,
-    with_named_columns,
-)
 from ledger.tables.cells import (
+    AmbiguousCell,
     BadCell,
     NearName,
     Reader,
-    Unclear,
     a_code,
     a_criterion,
     a_day,
     a_score,
     a_text,
+    cell_text,
     points,
     swap_day_and_month,
-    words,
     written_day_first,
 )
+from ledger.tables.choice_questions import (
+    choose,
+    column_texts,
+    confirmed_unit,
+    remark,
+    with_chosen_columns,
+    with_named_columns,
+)
 from ledger.tables.days import time_in
-from ledger.tables.faults import Detail, FileFault, given_up, printable_excerpt, questions_of
+from ledger.tables.faults import (
+    FileFault,
+    MinorRemark,
+    printable_excerpt,
+    questions_of,
+    too_many_faults,
+)
 from ledger.tables.file_table import (
     Column,
     FileRow,
@@ -62,49 +73,49 @@ from ledger.tables.files.opening import open_sheets
 from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets
 from ledger.tables.grids import IGNORED
 from ledger.tables.headings import (
-    LOOKED_AT,
-    MOVED,
+    HEADER_SEARCH_ROWS,
+    REORDERED_HEADER,
     Header,
+    bonus_or_penalty_in,
     header_of,
     is_average,
     is_figure,
-    is_foot,
+    is_signature_row,
     is_total,
-    outside_named,
-    plain,
+    normalised_text,
 )
-from ledger.tables.left_out import (
-    accepts,
-    around_left_out,
-    ask_to_waive,
-    comments_left_out,
-    is_choice,
-    row_words,
-    rows_left_out,
-    sheets_left_out,
-    with_unread_asked,
-)
-from ledger.tables.meant_rows import AS_WRITTEN, NONE_OF_SEASON, meant_rows
 from ledger.tables.overruling import apply_rulings
-from ledger.tables.paper_head import is_signing
-from ledger.tables.questions import QUESTIONS, FileQuestion, Key
-from ledger.tables.scores.printed_sums import LOOK_AGAIN, figure
-from ledger.tables.shorthand import is_ditto, is_none
-from ledger.text.damage import damage, no_value
+from ledger.tables.paper_head import is_dateline_or_signers
+from ledger.tables.questions import QUESTIONS, FileQuestion, QuestionKey
+from ledger.tables.row_selection import COLUMNS_WITHOUT_DITTO, NO_TABLE_FOR_SEASON, select_rows
+from ledger.tables.scores.printed_sums import LOOK_AGAIN, parse_figure
+from ledger.tables.shorthand import is_ditto, says_none
+from ledger.tables.unread_content import (
+    ask_about_unread_columns,
+    ask_to_waive,
+    can_parse,
+    is_choice,
+    remarks_around_table,
+    remarks_on_skipped_rows,
+    report_unread_comments,
+    report_unread_sheets,
+    row_text,
+)
+from ledger.text.damage import missing_value_problem, text_damage
 from ledger.text.unreadable import UnreadableFile
 
 _DECIMALS = 2
 _SWAPPED = "dao"
 _NO_HEADER = Header(0, 0, {}, ())
 _DAY = re.compile(r"[0-9]+[-/.][0-9]+[-/.][0-9]+")
-_NONE: frozenset[str] = frozenset()
+_NO_COLUMNS: frozenset[str] = frozenset()
 """Shared by all rows without errors: a new empty set takes more memory than the rest of a row."""
 
 
 class FileColumn(NamedTuple):
     """A column of the file: its index, its heading, and the expected column it matched, if any."""
 
-    at: int
+    column_index: int
     says: str
     column: str | None
 
@@ -115,47 +126,43 @@ class SheetLayout:
 
     sheet: Sheet
     headings: tuple[FileColumn, ...]
-    last: int
-    """The last row of the header among those that are not blank."""
+    last_header_row: int
+    """The index of the header's last row in `sheet.rows`, which omits blank rows."""
     header: Header = _NO_HEADER
-    stated: Mapping[str, str] = field(default_factory=dict)
+    values_above: Mapping[str, str] = field(default_factory=dict)
     """Values stated above the table that apply to every row, by the name of a missing column."""
 
     @classmethod
     def of(cls, sheet: Sheet, header: Header, written: Sheet | None = None) -> SheetLayout:
         """Return the table under a header; `written` is the sheet with the file's own headings."""
         says = [*header.headings]
-        for row in written.rows[header.first : header.last + 1] if written else ():
+        for row in written.rows[header.first_row : header.last_row + 1] if written else ():
             for index, cell in enumerate(row.cells or ()):
-                if len(plain(cell)) > 1 and not is_figure(cell) and index < len(says):  # not «(3)»
-                    says[index] = words(cell)
+                if (
+                    len(normalised_text(cell)) > 1 and not is_figure(cell) and index < len(says)
+                ):  # not «(3)»
+                    says[index] = cell_text(cell)
         headings = tuple(FileColumn(index, text, None) for index, text in enumerate(says) if text)
-        return cls(sheet, headings, header.last).with_header(header)
+        return cls(sheet, headings, header.last_row).with_header(header)
 
     @cached_property
     def places(self) -> Mapping[str, int]:
         """Return where the known columns are."""
-        return self.header.places or {h.column: h.at for h in self.headings if h.column}
+        return self.header.places or {h.column: h.column_index for h in self.headings if h.column}
 
     @cached_property
-    def placed(self) -> TablePart:
+    def table_part(self) -> TablePart:
         """Return the sheet's name, columns and headings, which errors need to name a cell."""
         headings = {h.column: h.says for h in self.headings if h.column}
         return TablePart(self.sheet.name, self.places, headings)
 
     def with_header(self, header: Header) -> SheetLayout:
-        """Return the table with its columns where a person said that they are."""
+        """Return a copy with this header, and each heading matched to its column there."""
         means = {index: name for name, index in header.places.items()}
         headings = tuple(
-            heading._replace(column=means.get(heading.at)) for heading in self.headings
+            heading._replace(column=means.get(heading.column_index)) for heading in self.headings
         )
         return replace(self, headings=headings, header=header)
-
-    @property
-    def above(self) -> str:
-        """Return the words above the table, such as the name of the unit that sent it."""
-        first = self.sheet.rows[: self.last]
-        return " ".join(words(cell) for row in first for cell in row.cells or ())
 
 
 class RowReading(NamedTuple):
@@ -167,52 +174,52 @@ class RowReading(NamedTuple):
     cells: Sequence[Cell]
 
     @property
-    def ruled(self) -> str | None:
+    def ruled_role(self) -> str | None:
         """The role that a person assigned to the row (see `ROW_ROLES`), or None."""
         return self.part.sheet.grid.ruled_rows.get(self.number)
 
-    def took(self, role: str, note: str = "") -> None:
+    def note_role(self, role: str, note: str = "") -> None:
         """Store, for the preview, the role in which the row was read."""
-        self.part.sheet.grid.took(self.number, role, note)
+        self.part.sheet.grid.note_role(self.number, role, note)
 
-    def records(self, column: str, value: object) -> None:
+    def note_value(self, column: str, value: object) -> None:
         """Note for the preview what will be recorded for a cell."""
-        self.part.sheet.grid.records(self.number, self.part.places.get(column), value)
+        self.part.sheet.grid.note_value(self.number, self.part.places.get(column), value)
 
     def text(self, column: str) -> str:
-        """Return a cell as people see it; empty if the file has no such column."""
-        text = normalize("NFC", words(cell_at(self, self.part.places.get(column))))
-        return text or self.part.stated.get(column, "")
+        """Return a cell's text; if blank or absent, the column's `values_above` entry, or ""."""
+        text = normalize("NFC", cell_text(cell_at(self, self.part.places.get(column))))
+        return text or self.part.values_above.get(column, "")
 
     def text_unless_none(self, column: str) -> str:
         """Return a cell as `text` does; empty also if it says «none»."""
-        return "" if is_none(text := self.text(column)) else text
+        return "" if says_none(text := self.text(column)) else text
 
     def value(self, column: str) -> Any:  # noqa: ANN401 — each column has its own type
         """Return the value of a cell; None if it is empty, or cannot be read, which is an error."""
-        if not words(cell := cell_at(self, self.part.places.get(column))):
+        if not cell_text(cell := cell_at(self, self.part.places.get(column))):
             return None
         column_cells = ((c, cell) for c in self.table.columns if c.name == column)
-        return self.table.row(self.number, column_cells, self.part.placed)[column]
+        return self.table.parse_row(self.number, column_cells, self.part.table_part)[column]
 
     def fails(self, column: str) -> bool:
         """Return whether a cell says something that cannot be read; if so, add the error."""
         return bool(self.text_unless_none(column)) and self.value(column) is None
 
-    def is_signing(self) -> bool:
+    def is_signature(self) -> bool:
         """Return whether it belongs to the signatures, unless a person has said otherwise."""
-        return not self.ruled and is_signing(self.cells)
+        return not self.ruled_role and is_dateline_or_signers(self.cells)
 
     def is_usable(self) -> bool:
         """Return whether each known cell has text that can be stored; if not, add the error."""
         cells = ((Column(c, a_text), text) for c in self.part.places if (text := self.text(c)))
-        return not self.table.row(self.number, cells, self.part.placed).broken
+        return not self.table.parse_row(self.number, cells, self.part.table_part).unreadable_columns
 
-    def at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
+    def fault_at(self, column: str, says: str, accepts: str | None = None) -> FileFault:
         """Return an error in a cell, or in the whole row, without adding it."""
         content = self.text(column) or None
         return fault_at(
-            self.table.file, self.part.placed, self.number, column, says, content, accepts
+            self.table.file, self.part.table_part, self.number, column, says, content, accepts
         )
 
 
@@ -259,9 +266,9 @@ def find_table(
         for part in reading.parts:
             header = part.header
             if not read_sheet:
-                header = with_unread_asked(reading, part.sheet, header, layout)
+                header = ask_about_unread_columns(reading, part.sheet, header, layout)
             (read_sheet or TableReading.read)(reading, part.sheet, header)
-        reading.name_other_sheets()
+        reading.report_other_sheets()
     elif not reading.faults:
         return _no_table(reading)
     return reading.table()
@@ -282,15 +289,14 @@ def read_sheets(
 
 def ask_for_missing(table: TableReading) -> None:
     """Ask a person to identify the required columns whose headings were not recognised."""
-    is_above = any(c.above and table.missing == (c.name,) for c in table.columns)
+    is_above = any(c.may_be_in_title and table.missing == (c.name,) for c in table.columns)
     required_names = set() if is_above else {*table.missing}
     parts = [
         part.with_header(with_named_columns(table, part.sheet, part.header, required_names))
         for part in table.parts
     ]
-    if table.missing and (
-        complete_parts := [part for part in parts if required_names <= part.places.keys()]
-    ):
+    complete_parts = [part for part in parts if required_names <= part.places.keys()]
+    if table.missing and complete_parts:
         table.settle(complete_parts)
 
 
@@ -300,17 +306,17 @@ def _no_table(reading: TableReading) -> FileTable:
     sheet = parts[0].sheet if parts else (*sheets.visible, Sheet("", ()))[0]
     header = parts[0].header if parts else None
     accepts = both(f"các cột {layout.names}", f"the columns {layout.names}")
-    index = header.first if header else 0
+    index = header.first_row if header else 0
     row = sheet.rows[index] if sheet.rows else SheetRow(1, ())
     part = TablePart(sheet.name)
     above = [
-        (row.number, words(cell)) for row in sheet.rows[: index + 1] for cell in row.cells or ()
+        (row.number, cell_text(cell)) for row in sheet.rows[: index + 1] for cell in row.cells or ()
     ]
-    faults = [
-        fault_at(sheets.file, part, line, "", wrong[0], cell, wrong[1])
-        for line, cell in above
-        if (wrong := damage(cell))
-    ]
+    faults = []
+    for line, cell in above:
+        if damage := text_damage(cell):
+            problem, remedy = damage
+            faults.append(fault_at(sheets.file, part, line, "", problem, cell, remedy))
     if header is None:
         says = "không có dòng tiêu đề" if not sheet.rows else "không tìm thấy dòng tiêu đề"
         says = both(says, _unknown_header(layout, row))
@@ -320,23 +326,23 @@ def _no_table(reading: TableReading) -> FileTable:
             f"Missing columns: {', '.join(reading.missing)}.",
         )
     faults.append(fault_at(sheets.file, part, row.number, "", says, accepts=accepts))
-    return FileTable(layout, readable=False, faults=faults, named=sheets.file)
+    return FileTable(layout, readable=False, faults=faults, file_name=sheets.file)
 
 
 def _unknown_header(layout: Layout, row: SheetRow) -> str:
     """Return in English why a sheet's first row was not taken as its header."""
-    first_row = [heading for heading in map(words, row.cells or ()) if heading]
-    plain_headings = {*map(plain, first_row)}
+    first_row = [heading for heading in map(cell_text, row.cells or ()) if heading]
+    plain_headings = {*map(normalised_text, first_row)}
     missing = [
         column.name
         for column in layout.columns
         if not column.optional
-        and plain_headings.isdisjoint(map(plain, (column.name, *column.headings)))
+        and plain_headings.isdisjoint(map(normalised_text, (column.name, *column.headings)))
     ]
     if not (first_row and missing):
         return "No header row was found."
     headings = ", ".join(f"«{printable_excerpt(heading)}»" for heading in first_row)
-    return f"{layout.lacking(missing)} The first row has these headings: {headings}."
+    return f"{layout.describe_missing(missing)} The first row has these headings: {headings}."
 
 
 class TableReading:
@@ -346,32 +352,41 @@ class TableReading:
     """The sheets without excluded rows, and with standard headings for those a person mapped."""
     parts: tuple[SheetLayout, ...] = ()
     missing: tuple[str, ...] = ()
-    """Needed columns that no sheet has; `parts` are then the tables that come closest."""
+    """Required columns that even the best table lacks; `parts` are then the closest tables."""
     years: Sequence[int] = ()
 
     def __init__(self, layout: Layout, file: str, answers: Answers) -> None:
         self.layout, self.columns = layout, layout.columns
         self.file, self.sheets = file, Sheets(file, ())
         self.answers = answers
-        self.taken: list[FileRow] = []
+        self.parsed_rows: list[FileRow] = []
         self.faults: list[FileFault] = []
         self.remarks: list[str] = []
         self.totals: list[FileRow] = []
         self.outsiders: dict[str, None] = {}
         """The names in a list that are of no unit in the ledger."""
-        self.whole = True
-        """False if rows were not read because a question is open."""
+        self.is_complete = True
+        """False if rows were left unread, as for an open question or too many errors."""
         self._judged_sheets: set[str] = set()
-        self._asked: Counter[str] = Counter()
+        """The sheets in which a table was found, whether or not it is then read."""
+        self._question_counts: Counter[str] = Counter()
         self._values: dict[tuple[Reader, str, type, Cell], Any] = {}
+        # For `_as_typed`, by (sheet, column): whether it has dates as text, whether it has date
+        # cells that cannot have been swapped, and the person's answers about swapping.
         self._has_text_days: dict[tuple[str, str], bool] = {}
         self._has_true_days: set[tuple[str, str]] = set()
         self._swaps: dict[tuple[str, str, Cell | None], str | None] = {}
         self._added: set[FileFault] = set()
         self._left_out: dict[tuple[str, str], dict[int, SheetRow]] = {}
-        self._coded = {c.name for c in layout.columns if unwrap(c.reader) in {a_code, a_criterion}}
-        self._every = frozenset(column.name for column in layout.columns)
-        self._filled = [c.name for c in layout.columns if not (c.optional or c.blank)]
+        self._code_columns = {
+            column.name
+            for column in layout.columns
+            if unwrap(column.reader) in {a_code, a_criterion}
+        }
+        self._column_names = frozenset(column.name for column in layout.columns)
+        self._mandatory_columns = [
+            column.name for column in layout.columns if not (column.optional or column.blank)
+        ]
 
     @property
     def questions(self) -> list[FileQuestion]:
@@ -393,7 +408,7 @@ class TableReading:
         `meanings` maps normalised headings to column names, and takes precedence over the usual
         headings. A title with a year outside the season's `years` is a question.
         """
-        usual = {c.name: c.called for c in self.columns}
+        usual = {c.name: c.usual_heading for c in self.columns}
         headings_by_column = {c.name: (c.name, *c.headings) for c in self.columns}
         required_names = [c.name for c in self.columns if not c.optional]
         self.sheets = _with_usual_headings(
@@ -401,7 +416,7 @@ class TableReading:
         )
         self.years = years
         for sheet in sheets.sheets:
-            sheet.grid.personal.update(c.called for c in self.columns if c.personal)
+            sheet.grid.personal.update(c.usual_heading for c in self.columns if c.personal)
         tables = [
             SheetLayout.of(sheet, header, original_sheet)
             for sheet, original_sheet in zip(self.sheets.visible, sheets.visible, strict=True)
@@ -416,7 +431,10 @@ class TableReading:
         def lacks(part: SheetLayout) -> tuple[str, ...]:
             return tuple(name for name in required_names if name not in part.places)
 
-        best = sorted(tables, key=lambda p: (bool(lacks(p)), -len(p.places), -len(p.sheet.rows)))
+        def complete_and_largest_first(part: SheetLayout) -> tuple[bool, int, int]:
+            return bool(lacks(part)), -len(part.places), -len(part.sheet.rows)
+
+        best = sorted(tables, key=complete_and_largest_first)
         self.missing = lacks(best[0]) if tables else tuple(required_names)
         self.parts = tuple(
             part
@@ -430,38 +448,39 @@ class TableReading:
 
     def settle(self, tables: Sequence[SheetLayout]) -> None:
         """Ask which sheets, rows and columns are meant, and keep only those, also in `sheets`."""
-        asked_names = [column.name for column in self.columns if column.asked]
+        asked_names = [column.name for column in self.columns if column.asks_if_ambiguous]
         parts = {part.sheet.name: part for part in tables}
         self._judged_sheets.update(parts)
+        # Hide each sheet that has a table; the loop puts back those that are meant.
         sheets = {
             sheet.name: replace(sheet, hidden=sheet.hidden or sheet.name in parts)
             for sheet in self.sheets.sheets
         }
         self.parts, self.missing = (), ()
-        for sheet, before in self.meant_tables([(p.sheet, p.header) for p in tables], self.years):
+        for sheet, before in self.select_tables([(p.sheet, p.header) for p in tables], self.years):
             if header := with_chosen_columns(self, sheet, before, asked_names):
                 sheets[sheet.name] = sheet
                 self.parts += (replace(parts[sheet.name], sheet=sheet).with_header(header),)
             else:
-                self.whole = False
+                self.is_complete = False
         self.sheets = replace(self.sheets, sheets=tuple(sheets.values()))
 
-    def meant_tables(
+    def select_tables(
         self, tables: Sequence[tuple[Sheet, Header]], years: Sequence[int]
     ) -> list[tuple[Sheet, Header]]:
         """Return the tables without the sheets and rows that a person said are not meant."""
         columns = self.columns if any(sheet.marks.merged for sheet, _ in tables) else ()
-        choice_columns = [c.name for c in columns if is_choice(c) and not accepts(c.reader, "1")]
+        choice_columns = [c.name for c in columns if is_choice(c) and not can_parse(c.reader, "1")]
         meant_tables = [
             (rows, header)
             for sheet, header in tables
-            if (rows := meant_rows(self, sheet, header, years, self._coded, choice_columns))
+            if (rows := select_rows(self, sheet, header, years, self._code_columns, choice_columns))
         ]
         if not meant_tables:
-            self.whole = False
+            self.is_complete = False
             way_out = "nếu một cột khác là của năm này, hãy chọn lại ở đầu cột đó"
             advice = way_out if self.answers.preview else None
-            self.add(FileFault(self.file, 0, "", NONE_OF_SEASON, accepts=advice))
+            self.add(FileFault(self.file, 0, "", NO_TABLE_FOR_SEASON, accepts=advice))
         return meant_tables
 
     # Rows and cells
@@ -478,16 +497,16 @@ class TableReading:
         `sums`: also yield the rows that a person marked as groups or totals.
         `is_note` picks rows to leave out; a stray comma in them is no error.
         """
-        lines = part.sheet.rows[part.last + 1 :]
+        lines = part.sheet.rows[part.last_header_row + 1 :]
         for index, line in enumerate(lines):
             if len(self.faults) >= MOST_FAULTS:
-                self.whole = False
-                self.faults.insert(0, given_up(self.file, len(lines) - index))
+                self.is_complete = False
+                self.faults.insert(0, too_many_faults(self.file, len(lines) - index))
                 return
             row = RowReading(self, part, line.number, line.cells or ())
-            if not sums and row.ruled in {"group", "total"}:
+            if not sums and row.ruled_role in {"group", "total"}:
                 continue
-            repetition = None if row.ruled else part.header.again(row.cells)
+            repetition = None if row.ruled_role else part.header.repetition_in(row.cells)
             if is_note and row.cells and is_note(row):
                 self.leave_out(
                     row, both("không ghi mã và số liệu", "They have no code and no figures.")
@@ -495,59 +514,62 @@ class TableReading:
             elif says := line.fault or split_by_comma(part.sheet, part.header, line):
                 self._refuse(row, says)
             elif repetition == "moved":
-                self._refuse(row, MOVED)
+                self._refuse(row, REORDERED_HEADER)
                 return
-            elif repetition and not outside_named(row.text("max")):
+            elif repetition and not bonus_or_penalty_in(row.text("max")):
                 self.leave_out(row, both("lặp lại tiêu đề", "They repeat the header."))
             else:
-                row.took(row.ruled or "line")
+                row.note_role(row.ruled_role or "line")
                 yield row
 
     def rows(self, part: SheetLayout) -> Iterator[RowReading]:
         """Yield the usable rows, for importers in which no row depends on the one before it."""
-        return filter(RowReading.is_usable, self.walk(part, is_note=RowReading.is_signing))
+        return filter(RowReading.is_usable, self.walk(part, is_note=RowReading.is_signature))
 
     def read(self, sheet: Sheet, header: Header) -> None:
         """Read every cell of the rows below a header."""
         sheet_layout = SheetLayout.of(sheet, header)
-        part, line = sheet_layout.placed, sheet.rows[header.first].number
-        for name in header.twice:
-            self.add(
-                fault_at(
-                    self.file,
-                    part,
-                    line,
-                    name,
-                    both("cột ghi hai lần", "This column appears twice."),
-                )
-            )
-        for unread in around_left_out(sheet, header):
+        part, line = sheet_layout.table_part, sheet.rows[header.first_row].number
+        for name in header.tied_columns:
+            says_twice = both("cột ghi hai lần", "This column appears twice.")
+            self.add(fault_at(self.file, part, line, name, says_twice))
+        for unread in remarks_around_table(sheet, header):
             self.remark(unread)
-        columns = [(c, header.places[c.name]) for c in self.columns if c.name in part.places]
-        widths = {len(row.cells) for row in sheet.rows[header.last + 1 :] if row.cells is not None}
+        columns = [
+            (column, header.places[column.name])
+            for column in self.columns
+            if column.name in part.column_indexes
+        ]
+        widths = {
+            len(row.cells) for row in sheet.rows[header.last_row + 1 :] if row.cells is not None
+        }
         width = len(header.headings) if sheet.delimiter else 0
-        figures = [(c.name, index) for c, index in columns if c.reader in {points, a_score}]
+        figures = [
+            (column.name, index) for column, index in columns if column.reader in {points, a_score}
+        ]
 
-        def is_other(row: RowReading) -> bool:
-            return not row.ruled and self._is_other(row.cells, part)
+        def looks_like_non_data(row: RowReading) -> bool:
+            return not row.ruled_role and self._is_non_data_row(row.cells, part)
 
+        # Whether to skip a row: an average, or a non-data row without values. If the latter may
+        # still state something, a person is asked.
         def is_note(row: RowReading) -> bool:
-            if not is_other(row) or _has_values(row, columns):
-                is_incomplete = not (row.ruled or all(map(row.text, self._filled)))
-                return is_incomplete and is_average(next(filter(words, row.cells), ""))
+            if not looks_like_non_data(row) or _has_values(row, columns):
+                is_incomplete = not (row.ruled_role or all(map(row.text, self._mandatory_columns)))
+                return is_incomplete and is_average(next(filter(cell_text, row.cells), ""))
             if self._may_be_data(row, columns):
                 self._ask_about_row(sheet, SheetRow(row.number, row.cells))
             return True
 
         self._ask_about_rows_above(sheet_layout, columns)
         for row in self.walk(sheet_layout, is_note=is_note):
-            if figures and is_other(row) and any(map(is_total, row.cells)):
+            if figures and looks_like_non_data(row) and any(map(is_total, row.cells)):
                 sums = {
-                    name: figure(cell_at(row, index), self.answers.decimal)
+                    name: parse_figure(cell_at(row, index), self.answers.decimal)
                     for name, index in figures
                 }
                 self.totals.append(FileRow(row.number, sums, part=part))
-                row.took("total")
+                row.note_role("total")
             elif width and (
                 says := _misalignment_error(
                     row.cells, width, sheet.delimiter, uniform=len(widths) == 1
@@ -555,32 +577,39 @@ class TableReading:
             ):
                 self._refuse(row, says)
             else:
-                column_cells = [(c, cell_at(row, index)) for c, index in columns]
-                self.taken.append(self.row(row.number, column_cells, part))
-        self.name_left_out()
+                column_cells = [(column, cell_at(row, index)) for column, index in columns]
+                self.parsed_rows.append(self.parse_row(row.number, column_cells, part))
+        self.report_skipped_rows()
 
     def _may_be_data(self, row: RowReading, columns: Sequence[tuple[Column, int]]) -> bool:
         """Return whether an incomplete row may state something, unlike a title or a signature."""
-        if is_foot(row.cells) or row.part.header.again(row.cells):
+        if is_signature_row(row.cells) or row.part.header.repetition_in(row.cells):
             return False
         cells = [
-            (column, text) for column, index in columns if (text := words(cell_at(row, index)))
+            (column, text) for column, index in columns if (text := cell_text(cell_at(row, index)))
         ]
         tokens = re.findall(r"[\w-]+", " ".join(text for _, text in cells))
-        return (
-            (bool(cells) and len(self._filled) == 1)
-            or (len(cells) > 1 and not is_signing(row.cells) and not any(map(is_total, row.cells)))
-            or any(is_choice(column) and accepts(column.reader, text) for column, text in cells)
-            or any(word in self.layout.units for word in tokens if len(word) > 1)
-        )
+        if cells and len(self._mandatory_columns) == 1:
+            return True  # one cell can be a whole row of such a table
+        if len(cells) > 1 and not (
+            is_dateline_or_signers(row.cells) or any(map(is_total, row.cells))
+        ):
+            return True
+        if any(is_choice(column) and can_parse(column.reader, text) for column, text in cells):
+            return True
+        return any(word in self.layout.units for word in tokens if len(word) > 1)
 
     def _ask_about_rows_above(
         self, part: SheetLayout, columns: Sequence[tuple[Column, int]]
     ) -> None:
         """Ask about the rows above the header that would be complete rows below it."""
-        for above in part.sheet.rows[: part.header.first]:
+        for above in part.sheet.rows[: part.header.first_row]:
             row = RowReading(self, part, above.number, above.cells or ())
-            if not row.ruled and all(map(row.text, self._filled)) and _has_values(row, columns):
+            if (
+                not row.ruled_role
+                and all(map(row.text, self._mandatory_columns))
+                and _has_values(row, columns)
+            ):
                 self._ask_about_row(part.sheet, above)
 
     def _ask_about_row(self, sheet: Sheet, row: SheetRow) -> None:
@@ -588,46 +617,43 @@ class TableReading:
             "có nội dung nhưng chưa được đọc", "This row is not read, but may state something."
         )
         way = both(
-            f"dòng ở dưới tiêu đề, ghi đủ {', '.join(self._filled)}; mã không có dấu cách",
-            f"a row below the header with {', '.join(self._filled)} (a code has no spaces)",
+            "dòng ở dưới tiêu đề, ghi đủ "
+            f"{', '.join(self._mandatory_columns)}; mã không có dấu cách",
+            "a row below the header with "
+            f"{', '.join(self._mandatory_columns)} (a code has no spaces)",
         )
         ask_to_waive(
-            self, FileFault(self.file, row.number, "", says, row_words(row), way, sheet.name)
+            self, FileFault(self.file, row.number, "", says, row_text(row), way, sheet.name)
         )
 
-    def _is_other(self, cells: Sequence[Cell], part: TablePart) -> bool:
-        """Return whether a row looks like a group's name, a total or a signature.
-
-        Its first needed cell holds no code, and less than half of the needed cells are filled.
-        """
-        required_columns = [part.places[name] for name in self._filled]
+    def _is_non_data_row(self, cells: Sequence[Cell], part: TablePart) -> bool:
+        """Return whether a row looks like a group's name, a total or a signature."""
+        required_columns = [part.column_indexes[name] for name in self._mandatory_columns]
         filled_columns = [
-            index for index in required_columns if index < len(cells) and words(cells[index])
+            index for index in required_columns if index < len(cells) and cell_text(cells[index])
         ]
-        if any(no_value(words(cells[index])) for index in filled_columns):
-            return False
-        if (
-            "max" in part.places
-            and required_columns[0] in filled_columns
-            and is_total(cells[required_columns[0]])
-        ):
-            return True
-        if len(filled_columns) * 2 >= len(required_columns) and len(required_columns) > 1:
-            is_sum = any(
-                is_total(cells[index])
-                for index in filled_columns
-                if index == part.places.get("name")
-            )
-            return required_columns[0] not in filled_columns and (is_sum or is_foot(cells))
-        if required_columns[0] not in filled_columns:
+        if any(missing_value_problem(cell_text(cells[index])) for index in filled_columns):
+            return False  # an error such as #REF! must be reported, not skipped
+        key_column = required_columns[0]  # in a data row, it usually holds a code
+        has_key = key_column in filled_columns
+        if "max" in part.column_indexes and has_key and is_total(cells[key_column]):
+            return True  # in a table of maxima, a total may fill the other cells too
+        is_half_filled = len(filled_columns) * 2 >= len(required_columns)
+        if is_half_filled and len(required_columns) > 1:
+            name_column = part.column_indexes.get("name")
+            is_sum = any(is_total(cells[index]) for index in filled_columns if index == name_column)
+            return not has_key and (is_sum or is_signature_row(cells))
+        if not has_key:
             return True
         try:
-            a_code(cells[required_columns[0]])
+            a_code(cells[key_column])
         except BadCell:
             return True
-        return is_total(cells[required_columns[0]])
+        return is_total(cells[key_column])
 
-    def row(self, line: int, given: Iterable[tuple[Column, Cell]], part: TablePart) -> FileRow:
+    def parse_row(
+        self, line: int, given: Iterable[tuple[Column, Cell]], part: TablePart
+    ) -> FileRow:
         """Parse (column, cell) pairs into a row, adding any errors to `faults`."""
         values: dict[str, Any] = {}
         broken: list[str] = []
@@ -649,19 +675,21 @@ class TableReading:
                     self._values[key] = self._value(column, cell)
                 values[column.name] = self._values[key]
             except NearName as near:
-                fault = fault_at(self.file, part, line, column.name, near.says, words(cell))
-                if unit := confirmed_unit(self, fault, words(cell), near.units):
+                fault = fault_at(self.file, part, line, column.name, near.says, cell_text(cell))
+                if unit := confirmed_unit(self, fault, cell_text(cell), near.units):
                     values[column.name] = self._values[key] = unit
                 else:
                     broken.append(column.name)
             except BadCell as bad:
                 broken.append(column.name)
-                self._add_bad(bad, part, line, column.name, words(cell) or None)
+                self._add_bad(bad, part, line, column.name, cell_text(cell) or None)
         if (grid := self.answers.grid(self.file, part.sheet)).key:
             grid.roles.setdefault(line, ("line", ""))
             for name, value in values.items():
-                grid.records(line, part.places.get(name), None if isinstance(value, str) else value)
-        return FileRow(line, values, frozenset(broken) if broken else _NONE, part, times)
+                grid.note_value(
+                    line, part.column_indexes.get(name), None if isinstance(value, str) else value
+                )
+        return FileRow(line, values, frozenset(broken) if broken else _NO_COLUMNS, part, times)
 
     def _as_typed(self, part: TablePart, line: int, column: Column, cell: Cell) -> Cell | None:
         """Return a date cell as it was meant; None while that is an open question.
@@ -673,26 +701,19 @@ class TableReading:
         if column.reader is not a_day:
             return cell
         if (place := (part.sheet, column.name)) not in self._has_text_days:
-            rows = (row for s in self.sheets.sheets if s.name == part.sheet for row in s.rows)
-            cells = [cell_at(row, part.places.get(column.name)) for row in rows]
-            self._has_text_days[place] = any(map(written_day_first, cells))
-            if any(
-                isinstance(candidate, date)
-                and candidate.day != candidate.month
-                and not swap_day_and_month(candidate)
-                for candidate in cells
-            ):
-                self._has_true_days.add(place)
+            self._survey_date_column(part, column)
         if not self._has_text_days[place]:
             return cell
-        if (key := (*place, cell if place in self._has_true_days else None)) not in self._swaps:
-            shown_day, other = words(cell), words(swap_day_and_month(cell) or "")
+        is_asked_per_cell = place in self._has_true_days
+        key = (*place, cell if is_asked_per_cell else None)
+        if key not in self._swaps:
+            shown_day, other = cell_text(cell), cell_text(swap_day_and_month(cell) or "")
             says = both(
                 "là ô ngày giữa các ngày gõ dạng chữ; bảng tính có thể đã đảo ngày với tháng",
                 "The spreadsheet may have swapped day and month in this cell.",
             )
             fault = fault_at(self.file, part, line, column.name, says, shown_day)
-            scope_note = "" if key[-1] else "; các ô như vậy trong cột cũng thế"
+            scope_note = "" if is_asked_per_cell else "; các ô như vậy trong cột cũng thế"
             options = {
                 _SWAPPED: both(
                     f"{other}, bị đảo{scope_note}", f"it means {swap_day_and_month(cell)}"
@@ -700,12 +721,24 @@ class TableReading:
                 "dung": both(f"{shown_day}, không bị đảo{scope_note}", f"it means {cell}"),
             }
             self._swaps[key] = choose(self, fault, f"Ô ghi {shown_day} là ngày nào?", options)
-        # Swapped, still unanswered (None), or else confirmed as it is.
-        return {_SWAPPED: swap_day_and_month(cell), None: None}.get(self._swaps[key], cell)
+        if (answer := self._swaps[key]) is None:
+            return None
+        return swap_day_and_month(cell) if answer == _SWAPPED else cell
+
+    def _survey_date_column(self, part: TablePart, column: Column) -> None:
+        """Note whether a column has dates as text, and date cells that cannot have been swapped."""
+        place = (part.sheet, column.name)
+        index = part.column_indexes.get(column.name)
+        sheets = (sheet for sheet in self.sheets.sheets if sheet.name == part.sheet)
+        cells = [cell_at(row, index) for sheet in sheets for row in sheet.rows]
+        self._has_text_days[place] = any(map(written_day_first, cells))
+        dates = (cell for cell in cells if isinstance(cell, date))
+        if any(day.day != day.month and not swap_day_and_month(day) for day in dates):
+            self._has_true_days.add(place)
 
     def _value(self, column: Column, cell: Cell) -> object:
         content = cell.strip() if isinstance(cell, str) else cell
-        if is_ditto(content) and column.name not in {*AS_WRITTEN, *self._coded}:
+        if is_ditto(content) and column.name not in {*COLUMNS_WITHOUT_DITTO, *self._code_columns}:
             raise BadCell(
                 both(
                     "không rõ là như ô nào ở trên", "It is unclear which cell above this repeats."
@@ -720,7 +753,11 @@ class TableReading:
             return column.reader(content, self.answers)
         except BadCell:
             may_lack = column.optional or (column.reader is a_day and column.blank)
-            if may_lack and column.name not in AS_WRITTEN and is_none(words(content)):
+            if (
+                may_lack
+                and column.name not in COLUMNS_WITHOUT_DITTO
+                and says_none(cell_text(content))
+            ):
                 return None
             raise
 
@@ -734,32 +771,38 @@ class TableReading:
 
     def fault(self, row: RowReading, column: str, says: str, accepts: str | None = None) -> None:
         """Add an error in a cell, or in a whole row."""
-        self.add(row.at(column, says, accepts))
+        self.add(row.fault_at(column, says, accepts))
 
     def _refuse(self, row: RowReading, says: str) -> None:
         """Add an error for a whole row, and keep the row with every cell marked unreadable."""
         self.fault(row, "", says)
-        self.taken.append(FileRow(row.number, {}, self._every, row.part.placed))
+        self.parsed_rows.append(FileRow(row.number, {}, self._column_names, row.part.table_part))
 
-    def unread(self, row: RowReading, column: str, bad: BadCell) -> None:
+    def add_cell_error(self, row: RowReading, column: str, bad: BadCell) -> None:
         """Add the error of a cell that an importer parsed by itself."""
-        self._add_bad(bad, row.part.placed, row.number, column, row.text(column))
+        self._add_bad(bad, row.part.table_part, row.number, column, row.text(column))
 
     def _add_bad(
         self, bad: BadCell, part: TablePart, line: int, column: str, content: str | None
     ) -> None:
-        """Add the error of a cell."""
-        if isinstance(bad, Unclear):
+        """Add the error of a cell, or ask the file's question if the cell is ambiguous."""
+        if isinstance(bad, AmbiguousCell):
             self.ask(part, line, column, bad.says, bad.key, content)
         else:
             self.add(fault_at(self.file, part, line, column, bad.says, content, bad.accepts))
 
     def ask(
-        self, part: TablePart, line: int, column: str, says: str, key: Key, found: str | None = None
+        self,
+        part: TablePart,
+        line: int,
+        column: str,
+        says: str,
+        key: QuestionKey,
+        found: str | None = None,
     ) -> None:
         """Add a question; it is asked once for the whole file."""
-        self._asked[key] += 1
-        if self._asked[key] == 1:
+        self._question_counts[key] += 1
+        if self._question_counts[key] == 1:
             way = both("ghi rõ trong tệp, hoặc chọn", "a correction in the file, or")
             accepts = join_messages(" ", [way, QUESTIONS[key].option])
             self.faults.append(fault_at(self.file, part, line, column, says, found, accepts, key))
@@ -768,34 +811,34 @@ class TableReading:
         """Add a remark unless it was made already."""
         remark(self, says)
 
-    def name_ignored(self) -> None:
+    def report_ignored(self) -> None:
         """Ask about unread columns with figures or results; name the others, and other sheets."""
         self.parts = tuple(
-            part.with_header(with_unread_asked(self, part.sheet, part.header, self.layout))
+            part.with_header(ask_about_unread_columns(self, part.sheet, part.header, self.layout))
             for part in self.parts
         )
         for part in self.parts:
-            for says in around_left_out(part.sheet, part.header):
+            for says in remarks_around_table(part.sheet, part.header):
                 self.remark(says)
-        self.name_other_sheets()
+        self.report_other_sheets()
 
-    def name_other_sheets(self) -> None:
+    def report_other_sheets(self) -> None:
         """Name the sheets that are not read, and ask about those that hold a table."""
         read_names = {part.sheet.name for part in self.parts}
         others = [sheet for sheet in self.sheets.sheets if sheet.name not in read_names]
-        sheets_left_out(self, others, self.layout, self._judged_sheets)
-        comments_left_out(self, self.sheets.sheets)
+        report_unread_sheets(self, others, self.layout, self._judged_sheets)
+        report_unread_comments(self, self.sheets.sheets)
 
     def leave_out(self, row: RowReading, reason: str) -> None:
-        """Note a row that is not taken; `name_left_out` makes one remark for each reason."""
+        """Note a row that is not taken; `report_skipped_rows` makes one remark for each reason."""
         rows = self._left_out.setdefault((row.part.sheet.name, reason), {})
         rows[row.number] = SheetRow(row.number, row.cells)
 
-    def name_left_out(self) -> None:
+    def report_skipped_rows(self) -> None:
         """Remark on the rows that were not taken."""
         for (sheet, reason), rows in self._left_out.items():
             empty_sheet = Sheet(sheet, (), grid=self.answers.grid(self.file, sheet))
-            self.remarks += rows_left_out(empty_sheet, [*rows.values()], reason)
+            self.remarks += remarks_on_skipped_rows(empty_sheet, [*rows.values()], reason)
         self._left_out.clear()
 
     def table(self) -> FileTable:
@@ -803,20 +846,20 @@ class TableReading:
         if any(reader is a_day and written_day_first(cell) for reader, _, _, cell in self._values):
             order = "tháng/ngày/năm" if self.answers.dates == "month" else "ngày/tháng/năm"
             english = f"Days were read with the {self.answers.dates or 'day'} first."
-            self.remarks.append(Detail(both(f"ngày được đọc theo thứ tự {order}", english)))
+            self.remarks.append(MinorRemark(both(f"ngày được đọc theo thứ tự {order}", english)))
         for index, fault in enumerate(self.faults):
-            if (further_count := self._asked[fault.question] - 1) > 0:
+            if (further_count := self._question_counts[fault.question] - 1) > 0:
                 suffix = both(
                     f" (và {further_count} ô khác như vậy)", f"Further such cells: {further_count}."
                 )
                 self.faults[index] = fault._replace(says=extend_message(fault.says, after=suffix))
         return FileTable(
             self.layout,
-            tuple(self.taken),
-            readable=self.whole and not self.missing,
+            tuple(self.parsed_rows),
+            readable=self.is_complete and not self.missing,
             faults=self.faults,
             remarks=self.remarks,
-            named=self.file,
+            file_name=self.file,
             totals=tuple(self.totals),
         )
 
@@ -831,10 +874,10 @@ def _with_usual_headings(sheets: Sheets, usual: Mapping[str, str]) -> Sheets:
 
     def replace_in_sheet(sheet: Sheet) -> Sheet:
         rows, left = [*sheet.rows], dict(usual)
-        for index, row in enumerate(rows[:LOOKED_AT]):
-            if met := left.keys() & map(plain, row.cells or ()):
+        for index, row in enumerate(rows[:HEADER_SEARCH_ROWS]):
+            if met := left.keys() & map(normalised_text, row.cells or ()):
                 rows[index] = row._replace(
-                    cells=tuple(left.get(plain(c), c) for c in row.cells or ())
+                    cells=tuple(left.get(normalised_text(c), c) for c in row.cells or ())
                 )
                 left = {heading: says for heading, says in left.items() if heading not in met}
         return replace(sheet, rows=rows)
@@ -846,16 +889,16 @@ def _unread_as_before(part: SheetLayout, meanings: Mapping[str, str]) -> Iterato
     """Yield a warning for each filled column that is ignored as was chosen for an earlier file."""
     for index, says, means in part.headings:
         is_said = means or index in part.sheet.grid.ruled_columns
-        is_unread = not is_said and meanings.get(plain(says)) == IGNORED
-        if is_unread and any(column_of(part.sheet, part.header, index)):
+        is_unread = not is_said and meanings.get(normalised_text(says)) == IGNORED
+        if is_unread and any(column_texts(part.sheet, part.header, index)):
             yield f"bỏ qua cột «{says}», như đã chọn cho một tệp trước, {LOOK_AGAIN}"
 
 
 def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
     """Return whether a row has points or a day, and so is no heading and no signature."""
     for column, index in columns:
-        text = words(cell_at(row, index))
-        if column.reader in {points, a_score} and (is_figure(text) or no_value(text)):
+        text = cell_text(cell_at(row, index))
+        if column.reader in {points, a_score} and (is_figure(text) or missing_value_problem(text)):
             return True
         if column.reader is a_day and _DAY.fullmatch(text):
             return True
@@ -865,7 +908,7 @@ def _has_values(row: RowReading, columns: Iterable[tuple[Column, int]]) -> bool:
 def split_by_comma(sheet: Sheet, header: Header, row: SheetRow) -> str | None:
     """Return an error message if an unquoted comma made a CSV line longer than the header."""
     width = len(header.headings)
-    if sheet.delimiter != "," or not any(map(words, (row.cells or ())[width:])):
+    if sheet.delimiter != "," or not any(map(cell_text, (row.cells or ())[width:])):
         return None
     return _misalignment_error(row.cells or (), width, ",", uniform=False)
 
@@ -875,12 +918,12 @@ def _misalignment_error(
 ) -> str | None:
     """Return an error message if a line's cells may be in the wrong columns; otherwise None.
 
-    Programs leave out blank cells at the end of a line, or add a mark there to every line. A comma
-    within a cell also changes their number: then cells would move into other columns.
+    Missing cells at the end are harmless, as are extra blank ones if all lines are equally long
+    (`uniform`), unless a cell seems to have been split at a comma.
     """
     if len(cells) == width:
         return None
-    has_extra_cells = any(words(cell) for cell in cells[width:])
+    has_extra_cells = any(cell_text(cell) for cell in cells[width:])
     split = delimiter == "," and _has_a_split_cell([str(cell) for cell in cells])
     if not has_extra_cells and not split and (len(cells) < width or uniform):
         return None

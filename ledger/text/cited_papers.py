@@ -17,7 +17,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.kernel.values import fold_marks
+from ledger.kernel.values import fold_accents
 
 _NUMBER = re.compile(
     r"(?<![\w/])(?<!\w[.-])0*(\d+[a-z]?)(?: ?/ ?|-)"
@@ -25,8 +25,9 @@ _NUMBER = re.compile(
     r"(?:(?:[/&-]|\.(?=[A-ZĐ]{2}))(?!\d+(?:[.,]\d+)? ?(?:đ|điểm)\b)\w+)*)"
 )
 """A document number, such as 305/UBND-VP. Most other patterns expect lower case, no diacritics."""
-_PAPER = r"(?:van ban|cong van|thong bao|cv|vb|tb)"
+_PAPER = r"(?:van ban|cong van|thong bao|cv|vb|tb)"  # document, letter, notice
 _DAY = re.compile(r"\b\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}\b|\b(?:ngay|thang) \d+(?:[/.-]\d+)?")
+# A number, perhaps after "deduct" or "give back", or before "points"; not a count or percentage.
 _FIGURE = re.compile(
     r"(?P<verb>\b(?:tru|giam|tra lai|cong lai|hoan lai)(?: di| diem)?:? ?)?"
     r"(?P<minus>(?<!\w)[-−–])?(?<![\w/])(?<!\d[.,])(?P<figure>\d{1,4}(?:[.,]\d\d?)?)"
@@ -34,15 +35,18 @@ _FIGURE = re.compile(
     rf"(?! ?(?:%|(?:lan|ngay|thang|ho so|{_PAPER})\b(?(unit)(?!))))"
 )
 _BEFORE_NUMBER = re.compile(rf"\b{_PAPER}\.?(?: so)?:? ?$")
+# "Remaining", "down to", "at most" and the like precede a score, not a deduction.
 _NO_AMOUNT = re.compile(r"\b(?:con|con lai|tu|xuong|thanh|dat|duoc|toi da|cham|tong)\b[ :]*$")
 _TOTAL = re.compile(r"\btong(?: cong| so| diem| bi)*:? ?$")
-_EACH = re.compile(rf"(?:\bmoi |/ ?0?1? ?)(?:lan|{_PAPER})\b")
+_EACH = re.compile(rf"(?:\bmoi |/ ?0?1? ?)(?:lan|{_PAPER})\b")  # "each time", "per document"
 _BREAK = re.compile(r"[;\n]|\.(?= |$)|,| va ")
+# A clause, with its amount blanked out, that has only fillers or names a rule or criterion.
 _ONLY_AMOUNT = re.compile(
     r"\W*+(?:(?:nen|bi|da|thi|do do) )*\W*+(?:(?:theo quy|(?:o |tai )?(?:tieu chi|muc))\b.*)?"
 )
-_SUBJECT = re.compile(r"\b(?:ve viec|v/v)\b")
+_SUBJECT = re.compile(r"\b(?:ve viec|v/v)\b")  # "regarding", which starts a document's title
 _NO_REPRIMAND = re.compile(r"/(?:BC|KH|BB|HD|NQ|TTR)\b")
+# "Not deducted", "recalled", "cancelled", "points given back".
 _SPARED = re.compile(
     r"\b(?:(?:khong|chua|mien|bo|thoi)(?: bi| con)? tru|(?:da|duoc|bi) (?:thu hoi|huy)"
     rf"|(?:thu hoi|huy|huy bo) {_PAPER}|(?:tra lai|cong lai|hoan lai|khoi phuc) (?:diem|\d))"
@@ -55,7 +59,7 @@ _Span = tuple[int, int | None]
 
 
 @dataclass
-class Mention:
+class CitedDocument:
     """A document that a note cites.
 
     `number` is in the form that `numbers_cited` gives, or lacks the symbol. `is_spared` means
@@ -79,7 +83,7 @@ class Mention:
         about something else.
         """
         is_stated = (
-            self.amount and self.amount <= cut and _DEDUCTED.search(fold_marks(self.sentence))
+            self.amount and self.amount <= cut and _DEDUCTED.search(fold_accents(self.sentence))
         )
         return not self.is_spared or bool(is_stated)
 
@@ -87,8 +91,8 @@ class Mention:
 class CellNote(NamedTuple):
     """The documents of a note, each once, and the amounts that belong to none."""
 
-    mentions: tuple[Mention, ...]
-    loose: tuple[Decimal, ...]
+    mentions: tuple[CitedDocument, ...]
+    unassigned_amounts: tuple[Decimal, ...]
 
 
 class _Token(NamedTuple):
@@ -113,21 +117,21 @@ def parse_note(note: str) -> CellNote:
     """
     original = re.sub(r"[^\S\n]+", " ", unicodedata.normalize("NFC", note))
     original = re.sub(r"(?<=[A-ZĐ]{2}) ?[-–] ?(?=[A-ZĐ]{2,}\b)", "-", original)  # «UBND - VP»
-    text = "".join(fold_marks(letter)[:1] or " " for letter in original)
+    text = "".join(fold_accents(letter)[:1] or " " for letter in original)
+    # `text` has one plain letter for each of `original`, so an offset is valid in both.
     tokens = sorted(_tokens(original, text))
-    masked_text = _blank_out(text, (token[:2] for token in tokens), " ")
-    breaks = [match.start() for match in _BREAK.finditer(masked_text)]
-    stops = [index for index in breaks if text[index] in ";\n."]
-    clause, sentence = (
-        {token: _span_around(token, marks) for token in tokens} for marks in (breaks, stops)
-    )
+    masked_text = _blank_out(text, ((token.start, token.end) for token in tokens), " ")
+    clause_ends = [match.start() for match in _BREAK.finditer(masked_text)]
+    sentence_ends = [index for index in clause_ends if text[index] in ";\n."]
+    clause = {token: _span_around(token, clause_ends) for token in tokens}
+    sentence = {token: _span_around(token, sentence_ends) for token in tokens}
 
     @cache
     def says(pattern: re.Pattern[str], place: _Span) -> bool:
         return bool(pattern.search(text[slice(*place)]))
 
     papers = {
-        token: Mention(token.value, original[slice(*sentence[token])].strip(";.\n "))
+        token: CitedDocument(token.value, original[slice(*sentence[token])].strip(";.\n "))
         for token in tokens
         if isinstance(token.value, str)
     }
@@ -135,6 +139,7 @@ def parse_note(note: str) -> CellNote:
     for token, mention in papers.items():
         is_alone = len(in_sentence[sentence[token]]) == 1
         mention.is_spared = says(_SPARED, (sentence if is_alone else clause)[token])
+    # Beside a possible reprimand, reports and plans get no amount.
     if any(mention.may_reprimand for mention in papers.values()):
         tokens = [token for token in tokens if token not in papers or papers[token].may_reprimand]
 
@@ -143,24 +148,17 @@ def parse_note(note: str) -> CellNote:
     )
     tokens = [token for token in tokens if token not in per_paper_amounts]
     owners = _owners(tokens, masked_text, clause)
-    token_indexes = {token: n for n, token in enumerate(tokens)}
-    owning = {*owners.values()}
-    # An amount is withdrawn if the next document beyond its owner has none, and may share it.
-    for amount, paper in [*owners.items()]:
-        offset = token_indexes[paper] + (1 if amount < paper else -1)
-        rival = tokens[offset] if 0 <= offset < len(tokens) else None
-        is_own = paper < amount and sentence[amount] == sentence[paper]
-        is_shared = rival in papers and rival not in owning and not papers[rival].is_spared
-        if rival and is_shared and not (is_own and sentence[rival] != sentence[paper]):
-            owning.remove(owners.pop(amount))  # «305 và 412 (trừ 7 điểm)»
-        else:
-            papers[paper].amount = Decimal(amount.value)
+    _unpair_shared_amounts(owners, tokens, papers, sentence)
+    for amount, paper in owners.items():
+        papers[paper].amount = Decimal(amount.value)
     # An amount «for each document» (mỗi văn bản) goes to those that have none of their own.
+    eligible_tokens = set(tokens)
     for amount in per_paper_amounts:
         sentence_papers = in_sentence.pop(sentence[amount], [])  # a sentence's first amount counts
-        targets = sentence_papers if sentence_papers[1:] or len(per_paper_amounts) > 1 else papers
-        for citation in (papers[token] for token in targets if token in token_indexes):
-            citation.amount = Decimal(amount.value) if citation.amount is None else citation.amount
+        covers_whole_note = len(per_paper_amounts) == 1 and len(sentence_papers) <= 1
+        for paper in papers if covers_whole_note else sentence_papers:
+            if paper in eligible_tokens and papers[paper].amount is None:
+                papers[paper].amount = Decimal(amount.value)
 
     loose = (
         Decimal(token.value) for token in tokens if token not in papers and token not in owners
@@ -168,9 +166,34 @@ def parse_note(note: str) -> CellNote:
     return CellNote(_merge_mentions(papers.values()), tuple(loose))
 
 
-def _merge_mentions(mentions: Iterable[Mention]) -> tuple[Mention, ...]:
+def _unpair_shared_amounts(
+    owners: dict[_Token, _Token],
+    tokens: Sequence[_Token],
+    papers: Mapping[_Token, CitedDocument],
+    sentence: Mapping[_Token, _Span],
+) -> None:
+    """Remove from `owners` each amount that the document on its owner's other side may share.
+
+    In «305 và 412 (trừ 7 điểm)», the 7 points deducted may be for both documents.
+    """
+    token_indexes = {token: index for index, token in enumerate(tokens)}
+    papers_with_amount = {*owners.values()}
+    for amount, paper in [*owners.items()]:
+        follows_paper = paper < amount  # tokens compare by their offset in the text
+        rival_index = token_indexes[paper] + (-1 if follows_paper else 1)
+        if not 0 <= rival_index < len(tokens):
+            continue
+        rival = tokens[rival_index]
+        if rival not in papers or rival in papers_with_amount or papers[rival].is_spared:
+            continue
+        if follows_paper and sentence[amount] == sentence[paper] != sentence[rival]:
+            continue  # the document and its amount have a sentence without the rival
+        papers_with_amount.remove(owners.pop(amount))
+
+
+def _merge_mentions(mentions: Iterable[CitedDocument]) -> tuple[CitedDocument, ...]:
     """Return the first mention of each document, updated with what its later mentions add."""
-    by_number: dict[str, Mention] = {}
+    by_number: dict[str, CitedDocument] = {}
     for mention in mentions:
         first = by_number.setdefault(mention.number, mention)
         first.amount = mention.amount if first.amount is None else first.amount
@@ -180,25 +203,29 @@ def _merge_mentions(mentions: Iterable[Mention]) -> tuple[Mention, ...]:
 
 def _tokens(original: str, text: str) -> Iterator[_Token]:
     """Yield the numbers of documents, and the amounts; days, totals and other figures are none."""
-    numbers, last = [*_NUMBER.finditer(original)], -1
+    numbers = [*_NUMBER.finditer(original)]
+    previous_end = -1
     for match in numbers:
         start, end = match.span()
-        if last < 0 or not _SUBJECT.search(_BREAK.split(text[last:start])[-1]):
+        # A number within the title of the previous document is not itself cited.
+        if previous_end < 0 or not _SUBJECT.search(_BREAK.split(text[previous_end:start])[-1]):
             yield _Token(start, end, f"{match[1]}/{match[2].upper()}")
-        last = end
+        previous_end = end
     rest = _blank_out(text, (match.span() for match in numbers), "_")
-    rest, last = _DAY.sub(lambda day: "_" * len(day[0]), rest), -1
+    rest = _DAY.sub(lambda day: "_" * len(day[0]), rest)
+    previous_end = -1
     for match in _FIGURE.finditer(rest):
         start, figure = match.start(), match["figure"]
-        before = rest, max(start - _LOOKED_BACK, 0), start
+        before = rest, max(start - _LOOKED_BACK, 0), start  # the text and range to search
         if match["verb"] or match["minus"] or match["unit"]:
             if not (_TOTAL.search(*before) or (_NO_AMOUNT.search(*before) and not match["verb"])):
                 yield _Token(*match.span(), Decimal(figure.replace(",", ".")))
-        elif figure.isdecimal() and (
-            _BEFORE_NUMBER.search(*before) or (last > 0 and rest[last:start] in {", ", " va "})
-        ):
-            yield _Token(*match.span(), figure.lstrip("0"))
-            last = match.end()
+        elif figure.isdecimal():
+            # A bare number is a document's after a word such as «CV», or in a list that began so.
+            continues_list = previous_end > 0 and rest[previous_end:start] in {", ", " va "}
+            if continues_list or _BEFORE_NUMBER.search(*before):
+                yield _Token(*match.span(), figure.lstrip("0"))
+                previous_end = match.end()
 
 
 def _blank_out(text: str, spans: Iterable[tuple[int, int]], blank: str) -> str:
@@ -226,8 +253,9 @@ def _group_by_span(
 def _owners(
     tokens: Sequence[_Token], masked_text: str, clause: Mapping[_Token, _Span]
 ) -> dict[_Token, _Token]:
-    """Return the document of each amount: its neighbour in the clause, or else beside it.
+    """Pair amounts one-to-one with adjacent documents, preferably in the same clause.
 
+    Across clauses, the amount must be nearly alone in its own, or follow the document's title.
     `masked_text` is the text with blanks for all tokens.
     """
     pairs: list[tuple[bool, bool, _Token, _Token]] = []
@@ -246,11 +274,10 @@ def _owners(
             or is_subject
             or _ONLY_AMOUNT.fullmatch(masked_text[slice(*clause[amount])])
         ):
-            # The clause has its amounts before their documents.
-            leads = isinstance(clause_tokens[-1].value, str) and not isinstance(
-                clause_tokens[0].value, str
-            )
-            pairs.append((is_apart, (amount is left) != leads, amount, paper))
+            first, last = clause_tokens[0].value, clause_tokens[-1].value
+            amounts_come_first = isinstance(last, str) and not isinstance(first, str)
+            breaks_clause_order = (amount is left) != amounts_come_first
+            pairs.append((is_apart, breaks_clause_order, amount, paper))
     owners: dict[_Token, _Token] = {}
     owning: set[_Token] = set()
     # Pairs within one clause come first, then those in the clause's order of amount and document.

@@ -5,8 +5,8 @@ from math import inf
 from charset_normalizer import from_bytes
 
 from ledger.kernel.bilingual import both
-from ledger.text.damage import CONVERT, from_tcvn3, from_vni
-from ledger.text.syllables import marked_words
+from ledger.text.damage import CONVERT_FONT_HINT, from_tcvn3, from_vni
+from ledger.text.syllables import count_accented_words
 from ledger.text.unreadable import UnreadableFile
 
 UTF8 = both(
@@ -30,7 +30,8 @@ def decode(raw: bytes) -> tuple[str, str | None]:
     match = matches.best() if 0 in raw else first
     if match is not None and match.encoding != "cp1258":
         return _require_no_nul(str(match).removeprefix("\ufeff")), None
-    good, bad = marked_words(text := str(match or ""))
+    # Count the words with diacritics that can be Vietnamese, and those that cannot.
+    good, bad = count_accented_words(text := str(match or ""))
     if good and bad * _MOSTLY <= good:
         return _require_no_nul(text), "tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"
     raise _unknown_encoding(raw)
@@ -56,9 +57,9 @@ def _unknown_encoding(raw: bytes) -> UnreadableFile:
     line, byte = valid.count(b"\n") + 1, raw[len(valid)]
     western_text = raw.decode("cp1252", "replace")
     for font, convert in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
-        good, bad = marked_words(convert(western_text))
+        good, bad = count_accented_words(convert(western_text))
         if good > bad * 2:
-            return UnreadableFile(f"gõ bằng phông chữ cũ {font}", CONVERT, line)
+            return UnreadableFile(f"gõ bằng phông chữ cũ {font}", CONVERT_FONT_HINT, line)
     says = both(
         f"không phải UTF-8 (gặp byte 0x{byte:02X}), không rõ bảng mã",
         f"This is not UTF-8 (byte 0x{byte:02X}).",

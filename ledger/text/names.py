@@ -41,13 +41,14 @@ _AFTER_A_NAME = re.compile(
     re.IGNORECASE,
 )
 """Where a name may end in a title: «phường Mẫu» is not named by «phường Mẫu Lạ»."""
-_USUAL = {
+_ABBREVIATIONS = {
     "th": "tiểu học", "mn": "mầm non", "mg": "mẫu giáo", "thcs": "trung học cơ sở",
     "thpt": "trung học phổ thông", "tdp": "tổ dân phố", "tyt": "trạm y tế", "vp": "văn phòng",
     "htx": "hợp tác xã", "bql": "ban quản lý",
 }  # fmt: skip
 """Unambiguous abbreviations, with their full forms."""
 _ALIKE, _SUGGESTED = 0.8, 3
+"""The least similarity of a suggested name, and the most names to suggest."""
 _IDLE = re.compile(
     r"(?<!co )\bso ?(?=\d|[ivx]+\b)|(?<!\d)0+(?=\d)|\bva\b|(?:(?<=cum)|(?<=khoi)) (?:thi dua|td)\b"
 )
@@ -68,16 +69,17 @@ class Namesakes:
     """Finds the names that may be another way to write a name (tên có thể trùng).
 
     They differ in marks, case, «số», leading zeros, words cut down to their initials, or a kind
-    that one of them leaves out. A search costs about the same however many names there are.
+    that one of them leaves out. Names are indexed by their initials, which «TDP 05» and «Tổ dân
+    phố số 5» share, so a search costs about the same however many names there are.
 
     >>> units = Namesakes({"A": "Tổ dân phố số 5", "B": "Trường Trung học cơ sở Mẫu"})
-    >>> [[*units.of(name)] for name in ("TDP 05", "THCS Mẫu", "TDP số 6", "Trường TH Mẫu")]
+    >>> [[*units.similar_to(name)] for name in ("TDP 05", "THCS Mẫu", "TDP số 6", "Trường TH Mẫu")]
     [['A'], ['B'], [], []]
     """
 
     def __init__(self, names: Mapping[str, str]) -> None:
         """Take names by code."""
-        self._by_initials: dict[tuple[str, ...], list[tuple[str, str, _Reading]]] = {}
+        self._by_initials: dict[tuple[str, ...], list[tuple[str, str, _NameWords]]] = {}
         for code, name in names.items():
             self.add(code, name)
 
@@ -86,7 +88,7 @@ class Namesakes:
         for reading in _abbreviable(name):
             self._by_initials.setdefault(reading.initials, []).append((code, name, reading))
 
-    def of(self, name: str) -> dict[str, str]:
+    def similar_to(self, name: str) -> dict[str, str]:
         """Return by code the names that may be the same as this one."""
         return {
             code: other_name
@@ -96,15 +98,16 @@ class Namesakes:
         }
 
 
-class _Reading(NamedTuple):
+class _NameWords(NamedTuple):
     """A name word by word. A number is its own initial; an abbreviated word is empty."""
 
     initials: tuple[str, ...]
     words: tuple[str, ...]
     is_whole: bool
+    """False if the name's body, kind or brackets were left out."""
 
 
-def _may_be_same(reading: _Reading, other: _Reading) -> bool:
+def _may_be_same(reading: _NameWords, other: _NameWords) -> bool:
     """Return whether one reading is whole, and they agree in each word that both write out."""
     if not (reading.is_whole or other.is_whole):
         return False
@@ -112,7 +115,7 @@ def _may_be_same(reading: _Reading, other: _Reading) -> bool:
 
 
 @lru_cache(maxsize=16_384)
-def _abbreviable(name: str) -> frozenset[_Reading]:
+def _abbreviable(name: str) -> frozenset[_NameWords]:
     """Return the readings of a name, whole and without its kind.
 
     Letters that form no syllable are initials. «CA» in capitals is read both ways.
@@ -134,7 +137,7 @@ def _abbreviable(name: str) -> frozenset[_Reading]:
                     pairs.append((word[0], word))
             if pairs:
                 initials, full_words = zip(*pairs, strict=True)
-                readings.add(_Reading(initials, full_words, form == full_form))
+                readings.add(_NameWords(initials, full_words, form == full_form))
     return frozenset(readings)
 
 
@@ -163,21 +166,20 @@ def unit_named(name: str, units: Mapping[str, str], *, keep_brackets: bool = Fal
     idle = _A_LEAD if keep_brackets else _IN_BRACKETS
     short = _without_body(spelling(idle.sub(" ", unicodedata.normalize("NFC", name))))
     forms = [(code, _forms(unit_name)) for code, unit_name in _codes_and_names(units)]
-    for normalise in _readings(key):
+    for normalise in _normalisers(key):
         # From the strictest comparison to the loosest; the first with any match decides.
-        # `variants` are in the order that `_forms` returns.
         for codes in (
-            {code for code, variants in forms if key in (normalise(variants[0]), spelling(code))},
-            {code for code, variants in forms if _without_body(key) == normalise(variants[1])},
+            {code for code, variants in forms if key in (normalise(variants.full), spelling(code))},
+            {code for code, variants in forms if _without_body(key) == normalise(variants.bare)},
             {
                 code
                 for code, variants in forms
-                if _without_body(key) in map(normalise, (*variants, _hamlet(variants[2])))
+                if _without_body(key) in map(normalise, (*variants, _hamlet(variants.short)))
             },
             {
                 code
                 for code, variants in forms
-                if short in map(normalise, (variants[1], _without_kind(variants[1])))
+                if short in map(normalise, (variants.bare, variants.bare_without_kind))
             },
         ):
             if codes:
@@ -190,11 +192,13 @@ def unit_named(name: str, units: Mapping[str, str], *, keep_brackets: bool = Fal
 
 @lru_cache(maxsize=16_384)
 def _in_full(spelt: str) -> str:
-    return " ".join(spelling(_USUAL[word]) if word in _USUAL else word for word in spelt.split())
+    return " ".join(
+        spelling(_ABBREVIATIONS[word]) if word in _ABBREVIATIONS else word for word in spelt.split()
+    )
 
 
 def without_own_place(text: str, units: Mapping[str, str], bodies: Iterable[str]) -> str:
-    """Return names without an added place that one of the ledger's `bodies` has in its name.
+    """Strip a place that follows a name («, huyện B») if one of the names in `bodies` has it.
 
     Another place stays, since wards of two districts may have one name.
 
@@ -238,12 +242,12 @@ def units_mentioned(text: str, units: Mapping[str, str]) -> set[str]:
     forms = {
         (loose_spelling(form), code)
         for code, _, variants in written_forms(units)
-        for form in variants[:-1]
+        for form in variants[:-1]  # the last lacks a hamlet's kind, which a sentence must have
     }
     rest = loose_spelling(spelling(text))
     codes: set[str] = set()
     for name in sorted({name for name, _ in forms if name}, key=lambda name: (-len(name), name)):
-        if _has(rest, name):
+        if _has_words(rest, name):
             codes |= {code for form, code in forms if form == name}
             rest = f" {rest} ".replace(f" {name} ", " | ")
     return codes
@@ -252,7 +256,7 @@ def units_mentioned(text: str, units: Mapping[str, str]) -> set[str]:
 def written_forms(units: Mapping[str, str]) -> Iterator[tuple[str, str, tuple[str, ...]]]:
     """Yield each code and name with the name's spellings: three with its kind, three without."""
     for code, name in _codes_and_names(units):
-        yield code, name, (*_forms(name), _hamlet(_forms(name)[2]))
+        yield code, name, (*_forms(name), _hamlet(_forms(name).short))
 
 
 @lru_cache(maxsize=16_384)
@@ -261,10 +265,10 @@ def loose_spelling(spelt: str) -> str:
     return " ".join(_IDLE.sub(" ", _without_marks(_in_full(spelt))).split())
 
 
-def suggestion(name: str, units: Mapping[str, str]) -> str | None:
+def suggest_units(name: str, units: Mapping[str, str]) -> str | None:
     """Return what would be accepted in place of a name that is no unit's; None if nothing is alike.
 
-    >>> suggestion("Mẫu Thạnh", {"A": "UBND phường Mẫu Thành", "B": "UBND phường Mẫu Hưng"})
+    >>> suggest_units("Mẫu Thạnh", {"A": "UBND phường Mẫu Thành", "B": "UBND phường Mẫu Hưng"})
     '«UBND phường Mẫu Thành» (mã A), nếu đúng là đơn vị này'
     """
     near = [*near_names(name, units)]
@@ -277,21 +281,22 @@ def near_names(name: str, units: Mapping[str, str]) -> list[tuple[str, str]]:
     """Return code and name of the few units that a name may be meant for."""
     if "(" in name and (code := unit_named(name, units)):
         return [(code, units[code])]
-    if (without_place := _PLACE.sub("", name)) != name and (
-        code := unit_named(without_place, units)
-    ):
+    without_place = _PLACE.sub("", name)
+    if without_place != name and (code := unit_named(without_place, units)):
         return [(code, units[code])]
     key = _without_marks(_without_kind(_without_body(spelling(name))))
-    proper = [
-        (code, unit_name, _without_marks(_forms(unit_name)[-1]))
+    proper_names = [
+        ((code, unit_name), _without_marks(_forms(unit_name).short_without_kind))
         for code, unit_name in _codes_and_names(units)
     ]
-    matches = [row for row in proper if row[2] == key]
-    matches = matches or [row for row in proper if _has(row[2], key)]
+    matches = [unit for unit, proper_name in proper_names if proper_name == key]
     if not matches:
-        close = get_close_matches(key, [row[2] for row in proper], _SUGGESTED, _ALIKE)
-        matches = [row for row in proper if row[2] in close]
-    return [row[:2] for row in matches[:_SUGGESTED]] if key else []
+        matches = [unit for unit, proper_name in proper_names if _has_words(proper_name, key)]
+    if not matches:
+        candidates = [proper_name for _, proper_name in proper_names]
+        close_names = get_close_matches(key, candidates, _SUGGESTED, _ALIKE)
+        matches = [unit for unit, proper_name in proper_names if proper_name in close_names]
+    return matches[:_SUGGESTED] if key else []
 
 
 def is_collective(name: str) -> bool:
@@ -327,7 +332,7 @@ def _without_marks(spelt: str) -> str:
     return _MARK.sub("", spelt).replace("đ", "d")
 
 
-def _readings(spelt: str) -> tuple[Callable[[str], str], ...]:
+def _normalisers(spelt: str) -> tuple[Callable[[str], str], ...]:
     """Return the normalisers to try on known names: identity, then removal of marks.
 
     The second applies only if the text to match, `spelt`, has no marks itself.
@@ -355,40 +360,47 @@ def _hamlet(spelt: str) -> str:
     return spelt if re.fullmatch(r"(?:so )?(?:\d+\w?|[ivx]+|\w)", _without_marks(rest)) else rest
 
 
-@lru_cache(maxsize=4096)
-def _forms(name: str) -> tuple[str, ...]:
-    """Return five spellings of a name.
+class _Forms(NamedTuple):
+    """The spellings of a name. `bare` lacks its body («UBND»); `short` lacks brackets too."""
 
-    They are: in full; without its body («UBND»); without body and brackets; without body and
-    kind; and without all three.
-    """
+    full: str
+    bare: str
+    short: str
+    bare_without_kind: str
+    short_without_kind: str
+
+
+@lru_cache(maxsize=4096)
+def _forms(name: str) -> _Forms:
     full = spelling(name)
     bare = _without_body(full)
     short = _without_body(spelling(_IN_BRACKETS.sub(" ", name)))
-    return full, bare, short, _without_kind(bare), _without_kind(short)
+    return _Forms(full, bare, short, _without_kind(bare), _without_kind(short))
 
 
 def _units_in_text(text: str, units: Mapping[str, str]) -> set[str]:
     """Return the units whose whole names stand in a text; an empty code if marks differ."""
     text = unicodedata.normalize("NFC", text)
-    names = [(code, _forms(unit_name)[2]) for code, unit_name in _codes_and_names(units)]
+    names = [(code, _forms(unit_name).short) for code, unit_name in _codes_and_names(units)]
     ends = [spelling(text[: end.start()]) for end in _AFTER_A_NAME.finditer(text)]
     matches = {
         bare
         for bare in (_without_marks(name) for _, name in names)
         if any(f" {_without_marks(part)}".endswith(f" {bare}") for part in ends)
     }
-    longest = {name for name in matches if not any(_has(other, name) for other in matches - {name})}
+    longest = {
+        name for name in matches if not any(_has_words(other, name) for other in matches - {name})
+    }
     key = spelling(text)
-    for normalise in _readings(key):
+    for normalise in _normalisers(key):
         if codes := {
             code
             for code, name in names
-            if _without_marks(name) in longest and _has(key, normalise(name))
+            if _without_marks(name) in longest and _has_words(key, normalise(name))
         }:
             return codes
     return {""} if matches else set()
 
 
-def _has(text: str, words: str) -> bool:
+def _has_words(text: str, words: str) -> bool:
     return f" {words} " in f" {text} "

@@ -32,10 +32,10 @@ def is_syllable(word: str) -> bool:
     return _SYLLABLE.fullmatch(unicodedata.normalize("NFC", plain)) is not None
 
 
-def marked_words(text: str) -> tuple[int, int]:
+def count_accented_words(text: str) -> tuple[int, int]:
     """Return how many words with other letters than A–Z can be Vietnamese, and how many cannot.
 
-    >>> marked_words("UBND phường Mẫu"), marked_words("UBND phêng MÉu")
+    >>> count_accented_words("UBND phường Mẫu"), count_accented_words("UBND phêng MÉu")
     ((2, 0), (0, 2))
     """
     words = [w for w in _WORD.findall(unicodedata.normalize("NFC", text)) if not w.isascii()]

@@ -80,7 +80,7 @@ def card_of(stand: Stand, unit: str) -> Scorecard:
 
 
 def total(stand: Stand, unit: str) -> Decimal | None:
-    return card_of(stand, unit).sum(Layer.COUNCIL)[0]
+    return card_of(stand, unit).total_and_missing(Layer.COUNCIL)[0]
 
 
 def review(stand: Stand, instead: Mapping[str, list[dict]] | None = None) -> Receipt:

@@ -25,7 +25,7 @@ from ledger.kernel.refusals import (
     Unjustified,
     WrongStage,
 )
-from ledger.projections.eligibility import case, known_now, verdicts
+from ledger.projections.eligibility import build_unit_case, load_known_facts, verdicts
 from ledger.projections.scores import SCORE
 from tests.conftest import Stand, built
 
@@ -177,8 +177,8 @@ class Office:
 
     def eligibility(self, unit: str, requested: str) -> tuple[str, str | None]:
         with self.stand.ledger.reading() as connection:
-            known = known_now(connection, "2024", [unit]).known[unit]
-        verdict = dict(verdicts(case(known)))[requested]
+            known = load_known_facts(connection, "2024", [unit]).facts_by_unit[unit]
+        verdict = dict(verdicts(build_unit_case(known)))[requested]
         return verdict.headline, verdict.award
 
     # Steps of a season that many tests need

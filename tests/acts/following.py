@@ -21,7 +21,7 @@ def said(office: Office, name: str, columns: str, **where: Any) -> list[tuple[An
 
 
 def by_key(name: str, rows: Any) -> dict[tuple[Any, ...], dict[str, Any]]:
-    return {tuple(row.values())[: FEEDS[name].key]: row for row in rows}
+    return {tuple(row.values())[: FEEDS[name].key_length]: row for row in rows}
 
 
 class Mirrored(Office):

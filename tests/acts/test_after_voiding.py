@@ -4,7 +4,7 @@ from typing import get_args
 
 import pytest
 
-from ledger.acts.correcting.falling import Along
+from ledger.acts.correcting.void_cascade import Along
 from ledger.aggregates.scorecard import Layer
 from ledger.aggregates.unit import Unit
 from ledger.questions.disagreements.dispute_list import disputes

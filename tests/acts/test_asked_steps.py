@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from ledger.questions.awarding.award_faults import awards_said
+from ledger.questions.awarding.award_faults import awards_heading
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.owed.debts import debts
@@ -83,6 +83,6 @@ def test_a_nomination_that_the_council_ended_is_not_under_consideration(office):
     matter = {"kind": "NOMINATION", "unit": A, "level": "CITY_FLAG"}
     decide(office, B, matter, {"outcome": "ACCEPTED"})
     ledger = office.stand.ledger
-    assert awards_said(award_register(ledger, "2024").awards, []).startswith("1 đơn vị đang")
+    assert awards_heading(award_register(ledger, "2024").awards, []).startswith("1 đơn vị đang")
     [row] = (row for row in feed(ledger, "awards").rows if row["unit"] == A)
     assert (row["waiting"], row["status_name"].lower()) == (False, "không còn được suy tôn")

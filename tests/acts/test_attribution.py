@@ -8,7 +8,7 @@ import docx
 import pytest
 from openpyxl import load_workbook
 
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.word import render_docx
@@ -17,7 +17,7 @@ from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements import hearing
 from ledger.questions.disagreements.dispute import dispute, hearing_file
 from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.organising.persons import Seer
+from ledger.questions.organising.persons import NameAccess
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, A, lines, member
 from tests.cli.english import in_english
 from tests.opening import check_ledger
@@ -69,13 +69,13 @@ def test_contested_words_reach_the_council_with_the_objection(office, case):
     assert "<q>đã đủ</q>" in heard
     assert WHY not in case.read(f"{HEARD}/hearing?as_of={case.said}")
     assert "contested" not in case.read(f"/v1/events/{case.cut}")
-    drawing = Drawing(case.ledger, "2024", lambda _: OfficeSettings())
+    drawing = DocumentBuilder(case.ledger, "2024", lambda _: OfficeSettings())
     for kind in (PaperKind.HEARING_PAPER, PaperKind.DISAGREEMENT_REPORT):
-        paper = repr(drawing.paper(WantedPaper(kind, "YK1")))
+        paper = repr(drawing.paper(PaperRequest(kind, "YK1")))
         assert f"chấp nhận. (Thường trực ghi thay; bị phản đối tại sự kiện số {raised})" in paper
         assert WHY in paper.partition("BlankBallot")[0]
         assert r"Đã đủ.\nĐơn vị" in paper
-    word = render_docx(drawing.paper(WantedPaper(PaperKind.DISAGREEMENT_REPORT, "YK1")))
+    word = render_docx(drawing.paper(PaperRequest(PaperKind.DISAGREEMENT_REPORT, "YK1")))
     assert WHY in docx.Document(BytesIO(word)).paragraphs[-1].text
     assert case.readers.follow("disagreements")["2024", "YK1"]["objected_by"] == A
     assert check_ledger(office.stand.owner) == []
@@ -131,8 +131,10 @@ def test_a_vote_keeps_the_name_of_its_day_until_that_is_erased(office, case):
         office.put("person.name", STANDING, name=name, **voter)
     assert "Lê Một (sau sửa là Lê Ba)" in case.read(page)
     assert ">Lê Một<" in case.read(f"{page}?as_of={voted}")
-    drawing = Drawing(case.ledger, "2024", lambda _: OfficeSettings(), seer=Seer(all_councils=True))
-    assert "Lê Một (sau" in repr(drawing.paper(WantedPaper(PaperKind.COUNCIL_MINUTES, "HD-1")))
+    drawing = DocumentBuilder(
+        case.ledger, "2024", lambda _: OfficeSettings(), seer=NameAccess(all_councils=True)
+    )
+    assert "Lê Một (sau" in repr(drawing.paper(PaperRequest(PaperKind.COUNCIL_MINUTES, "HD-1")))
     assert "Lê Một" not in case.read(page, member(A))
     order = {"law": "Luật Mẫu", "document": PAPER, **voter}
     office.refused(Refused, "person.erase", STANDING, reason="ông Lê Hai yêu cầu", **order)

@@ -270,7 +270,7 @@ def test_there_is_no_register_of_a_season_that_is_not(office):
 
 def test_an_award_is_worked_out_again_only_when_something_that_bears_on_it_changes(office):
     def request():
-        office.stand.ledger.kept.look()
+        office.stand.ledger.cache.refresh()
         return row(office, A)
 
     up(office, A)

@@ -29,7 +29,7 @@ def test_files_standards_and_publication_of_a_cluster_take_one_act_each(office):
     )  # fmt: skip
     days = {"first_day": "2024-12-01", "last_day": "2024-12-11", "document": PAPER}
     office.put("cluster.publish-awards", STANDING, lines=FLAGS, **days, **OF_CLUSTER)
-    steps = [award(office, unit).procedure.of("CITY_FLAG") for unit in (A, B)]
+    steps = [award(office, unit).procedure.steps_for("CITY_FLAG") for unit in (A, B)]
     assert [step.file.state for step in steps][1] == "INCOMPLETE"
     assert [step.standards[0] for step in steps] == [True, False]
     assert all(step.published for step in steps)
@@ -52,7 +52,7 @@ def test_one_paper_proposes_and_one_decides_for_all_or_for_none(office):
     of = {"season": "2024", "lines": decided, "document": PAPER}
     office.refused(NotAllowed, "award.decide-all", DISTRICT, **of)  # the City grants it
     office.put("award.decide-all", CITY, **of)
-    assert [award(office, unit).granted("CITY_FLAG") for unit in (A, B)] == [True, False]
+    assert [award(office, unit).is_granted("CITY_FLAG") for unit in (A, B)] == [True, False]
 
 
 def test_every_fault_of_a_list_is_told_at_its_line(office):

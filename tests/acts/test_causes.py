@@ -125,7 +125,7 @@ def test_a_cut_that_a_late_paper_made_smaller_is_no_cause(office):
     papers = [first, rival, second, Paper("preparatory", december(10)), decision]
     ledger = typed(office, papers, [*papers[1:4], first, decision])
     causes = gains_and_losses(ledger)[A].deciding
-    assert [cause.telling[0].on for cause in causes] == [first.day, decision.day]
+    assert [cause.shown_events[0].on for cause in causes] == [first.day, decision.day]
 
 
 def test_a_table_that_also_cut_the_rival_is_not_blamed_alone(office):
@@ -134,7 +134,7 @@ def test_a_table_that_also_cut_the_rival_is_not_blamed_alone(office):
     later = Paper("review", december(5), {(A, "I.1"): "-3"})
     ledger = typed(office, [table, later], [table, later])
     causes = gains_and_losses(ledger)[A].deciding
-    assert [cause.telling[0].on for cause in causes] == [table.day, later.day]
+    assert [cause.shown_events[0].on for cause in causes] == [table.day, later.day]
 
 
 @pytest.mark.parametrize("page", [f"units/{A}/scorecard", "outcomes"])
@@ -207,7 +207,7 @@ def claims_hold(office):
 
 def gains_and_losses(ledger, since="FIRST_SCORE"):
     asked = SeasonOutcomes(ledger, "2024", None, None, None)
-    return {row.unit: row for row in asked.rows(asked.moved_since(since))}
+    return {row.unit: row for row in asked.rows(asked.changed_since(since))}
 
 
 @pytest.mark.parametrize(
@@ -241,7 +241,7 @@ def test_of_a_corrected_first_rating_only_the_correction_is_a_cause(office):
     ledger, year = one_flag(office), TypedYear(office).verified()
     year.mend("rating", level="GOOD")
     [cause] = gains_and_losses(ledger)[A].deciding
-    assert [(e.voided_by, e.says[:7]) for e in cause.telling] == [(None, "Sửa sai")]
+    assert [(e.voided_by, e.says[:7]) for e in cause.shown_events] == [(None, "Sửa sai")]
     claims_hold(office)
 
 
@@ -249,7 +249,7 @@ def test_a_corrected_cut_is_a_cause_as_it_reads_today_and_stays_its_author_s(off
     ledger, year = one_flag(office), TypedYear(office, cut={"points": "10"}).verified()
     year.mend("cut", points="95")
     [cause] = gains_and_losses(ledger)[A].deciding
-    [event] = cause.telling
+    [event] = cause.shown_events
     assert (event.voided_by, event.on) == (None, date(2024, 12, 5))
     assert event.says.endswith("từ 120,00 thành 95,00 điểm")
     assert "→ 947,50;" in cause.claim.says
@@ -292,7 +292,7 @@ def test_first_ratings_change_no_gain_loss_or_cause_whenever_they_are_typed(
     for step in steps:
         step()
     told = {
-        unit: (row.gained, [act.telling[0].topic for act in row.deciding])
+        unit: (row.gained, [act.shown_events[0].topic for act in row.deciding])
         for unit, row in gains_and_losses(ledger).items()
     }
     cut = ["scorecard.criterion-adjusted.v1"]

@@ -30,7 +30,7 @@ def open_flags(ledger):
         award.review_flagged,
         any(row["review_flagged"] for row in feed(ledger, "awards").rows),
         any(one.flagged for one in card_page(ledger, "2024", A).awards),
-        any(turn.reviews for turn in turns(ledger, "2024", COUNCIL)),
+        any(turn.is_award_review for turn in turns(ledger, "2024", COUNCIL)),
     }
     return len(uncured)
 

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from ledger.acts.correcting.falling import falling
+from ledger.acts.correcting.void_cascade import find_void_cascade
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.inspecting.history import history
@@ -144,7 +144,7 @@ def test_the_steps_on_a_second_complaint_fall_with_it_and_those_on_the_first_sta
     office.put("complaint.accept", CITY, D("2025-03-12"), **OF)
     office.put("complaint.hold-dialogue", CITY, D("2025-03-14"), minutes=PAPER, **OF)
     office.put("complaint.withdraw", member(A), D("2025-03-20"), document=PAPER, **OF)
-    assert [*falling(office.stand.ledger, second, "DEPENDENT").along] == [
+    assert [*find_void_cascade(office.stand.ledger, second, "DEPENDENT").dependents] == [
         second + n for n in (1, 2, 3)
     ]
 

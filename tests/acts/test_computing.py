@@ -9,8 +9,8 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, SelfScoreSubmitted
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused
-from ledger.questions.inspecting.entry import entry
 from ledger.questions.inspecting.history import history
+from ledger.questions.inspecting.stored_event import entry
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.scorecard import scorecard
 from tests.acts.conftest import (
@@ -517,7 +517,7 @@ def test_a_set_without_rules_takes_points_as_given_and_stores_no_new_field(offic
     assert not any(f'"{name}"' in row[0] for name in ("rule", "computed", "key", "measured"))
     assert not CriteriaSet.folded(
         "criteria/2024/C1/CHUNG", office.stand.journal.history("criteria/2024/C1/CHUNG")
-    ).compares
+    ).compares_units
 
 
 @pytest.mark.parametrize("by", [HEAD, STANDING])

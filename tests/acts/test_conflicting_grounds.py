@@ -1,7 +1,8 @@
 """An older paper overrules no later one in silence, and a verdict tells its conflicts (ADR 66)."""
 
 from collections.abc import Callable, Sequence
-from datetime import date
+from datetime import UTC, date, datetime
+from types import SimpleNamespace
 from typing import NamedTuple, get_args
 
 import pytest
@@ -10,7 +11,7 @@ from ledger.journal.journal import Mandate
 from ledger.kernel.events import STREAMS
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.awarding.ground_conflicts import ConflictCode
+from ledger.questions.awarding.ground_conflicts import ConflictCode, _conflict
 from ledger.questions.reporting.feeds import feed
 from tests.acts.conftest import (
     CITY,
@@ -232,6 +233,12 @@ CASES = {
             [*NEXT_YEAR, (INSPECT, dec(2))], INSPECT.but(season="2025", opened_on=dec(2)), "2025"),
     },
 }  # fmt: skip
+
+
+def test_a_conflict_arises_on_the_vietnamese_day_of_its_entry():
+    early_morning = datetime(2024, 12, 4, 23, tzinfo=UTC)
+    event = SimpleNamespace(position=1, on=date(2024, 12, 5), recorded_at=early_morning)
+    assert _conflict("RATING_CONFLICT", "", ("",), event).arose_on == date(2024, 12, 5)
 
 
 def test_every_kind_of_conflict_has_a_case():

@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.correcting.falling import falling
+from ledger.acts.correcting.void_cascade import find_void_cascade
 from ledger.exports.season_reports.query import season_report
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -115,14 +115,19 @@ def test_a_card_falls_with_the_readmission_of_a_unit_that_left_before_the_season
     office.put("award.record-ballot", STANDING, season="2024", results=results, **vote)
     again = office.put("cluster.admit", CITY, from_day=FIRST, **given | {"cluster": "C1"}).position
     missed = office.put("scorecard.miss", HEAD, reason="chưa gửi", **office.of("X9")).position
-    assert [*falling(office.stand.ledger, again, "ACT").along] == [missed]
+    assert [*find_void_cascade(office.stand.ledger, again, "ACT").dependents] == [missed]
 
 
 def test_a_bundle_that_was_handed_over_does_not_go_with_its_unit(office):
     office.reviewed(LAST)
     as_administrator_too(office)
     made = office.put("evidence-bundle.make", STANDING, reason="gửi", **office.of(LAST)).position
-    assert made in falling(office.stand.ledger, first_of(office, f"unit/{LAST}"), "ACT").staying
+    assert (
+        made
+        in find_void_cascade(
+            office.stand.ledger, first_of(office, f"unit/{LAST}"), "ACT"
+        ).still_valid
+    )
     assert "evidence-bundle.made" not in voided(
         office, take_back(office, first_of(office, f"unit/{LAST}"))
     )
@@ -153,7 +158,10 @@ def test_what_only_went_by_a_wrong_figure_stays_and_is_named(office):
     wrong = adjusted(office).position
     completed = office.put("scorecard.complete-review", HEAD, **office.of(A)).position
     disputed = raised(office)
-    assert falling(office.stand.ledger, wrong, "DEPENDENT").staying.keys() == {completed, disputed}
+    assert find_void_cascade(office.stand.ledger, wrong, "DEPENDENT").still_valid.keys() == {
+        completed,
+        disputed,
+    }
     assert voided(office, take_back(office, wrong, HEAD)) == ["scorecard.criterion-adjusted"]
     assert office.total(A, "review") == Decimal("947.50")
 
@@ -288,8 +296,8 @@ def test_a_term_that_began_after_a_mistaken_ending_stays_and_is_named(office):
     of, last = {"council": "HD", "body": "PNV"}, date(2024, 12, 25)
     ended = office.put("council.end-standing-body", COUNCIL, to_day=last, **of).position
     again = office.put("council.name-standing-body", COUNCIL, from_day=date(2025, 1, 1), **of)
-    of_ending = falling(office.stand.ledger, ended, "DEPENDENT")
-    assert (of_ending.along, [*of_ending.staying]) == ({}, [again.position])
+    of_ending = find_void_cascade(office.stand.ledger, ended, "DEPENDENT")
+    assert (of_ending.dependents, [*of_ending.still_valid]) == ({}, [again.position])
 
 
 def test_a_revision_that_is_taken_back_does_not_make_its_rating_the_later_of_two(office):
@@ -345,7 +353,7 @@ def test_a_term_is_not_restored_beside_a_later_departure_or_term(office, act, by
 
 
 def staying(office, receipt):
-    return [*falling(office.stand.ledger, receipt.events[0].position, "ACT").staying]
+    return [*find_void_cascade(office.stand.ledger, receipt.events[0].position, "ACT").still_valid]
 
 
 def test_an_exception_is_named_as_staying_when_the_conclusion_before_it_is_taken_back(office):

@@ -5,12 +5,12 @@ import pytest
 from ledger.aggregates.name_register import PersonNamed
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.questions.disagreements.roll_call import member_names, roll_call, roll_calls
-from ledger.questions.organising.persons import NOBODY, Seer
+from ledger.questions.organising.persons import NOBODY, NameAccess
 from tests.acts.conftest import HEAD, HEAD_UNIT, PAPER, STANDING, UNITS
 from tests.acts.test_names import told_anywhere
 from tests.opening import check_ledger
 
-SEER = Seer(frozenset({"HD"}))
+SEER = NameAccess(frozenset({"HD"}))
 ONE, TWO, THREE, CLERK = "TVHD-01", "TVHD-02", "TVHD-03", "TVHD-04"
 PERSONS = [
     {"member": ONE, "name": "Lê Văn Mẫu", "title": "Chủ tịch Ủy ban Mẫu"},
@@ -42,7 +42,7 @@ def test_names_and_titles_are_in_the_register_alone_and_shown_to_those_who_may_s
         ("Hà Văn Mẫu", "", "IN_WRITING"),
         ("Vũ Thị Mẫu", "Chuyên viên", None),
     ]
-    for stranger in (NOBODY, Seer(frozenset({"HD2"}))):
+    for stranger in (NOBODY, NameAccess(frozenset({"HD2"}))):
         assert seats(sat, stranger)[0] == ("Thành viên số 1", "", "PRESENT")
         assert member_names(sat.stand.ledger, "2024", stranger) == {}
     assert told_anywhere(sat, "Lê Văn Mẫu") == told_anywhere(sat, "Ủy ban Mẫu") == ["ledger.names"]

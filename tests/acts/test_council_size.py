@@ -2,9 +2,9 @@
 
 from datetime import date
 
-from api.desk.forms.sent import read_as
+from api.desk.forms.submissions import read_as
 from ledger.acts.act import ACTIONS
-from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.form_fields import FormInput
 from ledger.inspection.signals.query import signals
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.award_register import award_register
@@ -108,7 +108,7 @@ def test_too_few_present_are_found_though_other_figures_are_left_out(office):
 def test_a_count_is_0_if_a_program_leaves_it_out_and_unknown_if_its_box_is_blank():
     body = ACTIONS["dispute.record-ballot"].body
     typed = [("ballot.members", "9"), ("ballot.votes_for", "8")]
-    of_form, _ = read_as(body, Filled(typed))
+    of_form, _ = read_as(body, FormInput(typed))
     of_program = body.model_validate({"ballot": {"members": 9, "votes_for": 8}})
     assert (of_form.ballot.votes_against, of_program.ballot.votes_against) == (None, 0)
-    assert read_as(body, Filled([]))[0].ballot is None
+    assert read_as(body, FormInput([]))[0].ballot is None

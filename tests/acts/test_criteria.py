@@ -73,7 +73,7 @@ def clone(office, by=NEW_HEAD, **more):
 def latest(office, season="2025"):
     stream = f"criteria/{season}/C1/CHUNG"
     found = CriteriaSet.folded(stream, office.stand.journal.history(stream))
-    return found.sets[found.latest]
+    return found.sets[found.latest_version]
 
 
 @pytest.mark.clause("B.I")

@@ -81,11 +81,13 @@ def test_a_day_that_an_act_has_for_itself_was_named_and_binds_later_ones():
     """So it is in a season load, whose files name the days, and in the demo."""
     named = Mandate(by=HEAD, on=date(2024, 12, 1))
     assert (
-        Act(Scorecard, "scorecard/2024/PX01", lambda _: (), on=date(2024, 3, 1)).under(named).dated
+        Act(Scorecard, "scorecard/2024/PX01", lambda _: (), on=date(2024, 3, 1))
+        .apply_overrides(named)
+        .dated
     )
     assert (
         not Act(Scorecard, "scorecard/2024/PX01", lambda _: (), on=date(2024, 12, 1))
-        .under(named)
+        .apply_overrides(named)
         .dated
     )
-    assert not Act(Scorecard, "scorecard/2024/PX01", lambda _: ()).under(named).dated
+    assert not Act(Scorecard, "scorecard/2024/PX01", lambda _: ()).apply_overrides(named).dated

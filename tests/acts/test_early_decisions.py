@@ -8,7 +8,7 @@ from ledger.aggregates.scorecard.statement import statement
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.verification.replaying import replay
 from ledger.kernel.refusals import Conflict, Refused
-from ledger.projections.eligibility import case, known_now
+from ledger.projections.eligibility import build_unit_case, load_known_facts
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from tests.acts.conftest import COUNCIL, HEAD, INSPECTOR, PAPER, STANDING, A, lines, member
 from tests.audit.evidence.published import Log
@@ -50,7 +50,7 @@ def stands(office):
     assert "REMAINDER" not in {p.kind for p in postings}
     assert not [*replay(card.stream, office.stand.journal.history(card.stream))]
     with office.stand.ledger.reading() as connection:
-        facts = case(known_now(connection, "2024", [A]).known[A]).facts
+        facts = build_unit_case(load_known_facts(connection, "2024", [A]).facts_by_unit[A]).facts
     return row["stage"], row["figure"], facts.points_provisional
 
 

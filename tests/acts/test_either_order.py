@@ -164,7 +164,7 @@ SUBMIT = entry("scorecard.submit", member(A), lines=lines())
 SCORE = entry("scorecard.score", HEAD, criterion="I.3", points="75", documents=[paper(None)])
 ADOPT = entry(
     "year.adopt-document", HEAD, kind="REGULATION",
-    replaces=lambda o: max(state(o, "year/2024/C1").standing("REGULATION"), default=None),
+    replaces=lambda o: max(state(o, "year/2024/C1").unwithdrawn_documents("REGULATION"), default=None),
 )  # fmt: skip
 
 THINGS = {

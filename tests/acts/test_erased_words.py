@@ -8,7 +8,7 @@ import psycopg
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.copied_texts import missed_copies
+from ledger.acts.correcting.copied_texts import missed_copy_warnings
 from ledger.desk.drafts.office_files import keep_file
 from ledger.journal import erasure
 from ledger.journal.server.embedded import embedded
@@ -64,7 +64,7 @@ def test_a_word_in_any_erasable_field_goes_with_one_order(office):
         holders = [at for (at, *_), words in stored.items() if word in words]
         if holders and not ledger.journal.at(named := holders[n % len(holders)]).erased:
             office.put("erasure.order", COUNCIL, positions=[named], **ORDER)
-        assert all(r.erased for r in ledger.journal.chosen(holders)), put.words[word]
+        assert all(r.erased for r in ledger.journal.events_at(holders)), put.words[word]
     assert not stored_words(office.stand.owner, r"kin\d+tu")
 
 
@@ -86,7 +86,7 @@ def test_an_order_spares_other_words_of_the_act_and_the_same_words_of_another(of
         )  # fmt: skip
     [order] = office.put("erasure.order", COUNCIL, positions=[first], **ORDER).events
     assert order.facts.positions == (first,)
-    assert not [*missed_copies(ledger)]
+    assert not [*missed_copy_warnings(ledger)]
     assert ask(office.stand.owner, "select id from desk.forms") == [(str(other),)]
 
 
@@ -96,7 +96,9 @@ def test_every_table_is_rewritten_or_has_a_reason(stand):
         tables = [
             table for table in all_tables(owner) if not table.startswith(("reading.", "reports."))
         ]
-    assert sorted(tables) == sorted([*erasure.REWRITTEN, *" ".join(NOT_REWRITTEN.values()).split()])
+    assert sorted(tables) == sorted(
+        [*erasure.TABLES_TO_REWRITE, *" ".join(NOT_REWRITTEN.values()).split()]
+    )
 
 
 @pytest.fixture
@@ -130,7 +132,7 @@ def test_after_reapply_only_the_write_ahead_log_has_an_erased_name(data, monkeyp
             office.put("person.erase", STANDING, law="Điều 14", reason="xin", document=PAPER, **of)
             office.put("erasure.order", COUNCIL, positions=[said], **ORDER)
             monkeypatch.setattr(erasure, "_WAIT_SECONDS", 1)
-            erasure.reapply(owner, warnings.append)
+            erasure.reapply_erasures(owner, warnings.append)
             assert (len(warnings), folders()) == (1, {"base", "pg_wal"})
-        erasure.reapply(owner, warnings.append)
+        erasure.reapply_erasures(owner, warnings.append)
         assert (len(warnings), folders() - {"pg_wal"}) == (1, set())

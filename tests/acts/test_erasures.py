@@ -6,9 +6,9 @@ import psycopg
 import pytest
 
 from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
-from ledger.audit.verification import Discrepancy, what_is_erased
+from ledger.audit.verification import Discrepancy, erasure_findings
 from ledger.journal.checking.checked_reads import Damaged
-from ledger.journal.erasure import Erased, reapply
+from ledger.journal.erasure import ErasureCounts, reapply_erasures
 from ledger.journal.reckoning import reckoned
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import DocumentRef
@@ -63,15 +63,15 @@ def at(stand, statement, *params):
 
 def erased(stand):
     with psycopg.connect(stand.owner) as owner:
-        return what_is_erased(owner)
+        return erasure_findings(owner)
 
 
 def test_no_kept_answer_outlasts_an_order(told):
     office, position = told
-    kept = office.stand.ledger.kept
+    kept = office.stand.ledger.cache
 
     def request(answer):
-        kept.look()
+        kept.refresh()
         return kept.cached_result("words", lambda: answer)
 
     assert [copy_context().run(request, words) for words in (SECRET, "")] == [SECRET, SECRET]
@@ -84,7 +84,7 @@ def test_no_reckoned_result_outlasts_an_order(told):
     words = reckoned(lambda read: repr(read.histories([f"evidence/2024/{A}"], whole=True)))
 
     def request():
-        office.stand.ledger.kept.look()
+        office.stand.ledger.cache.refresh()
         return words(office.stand.ledger.reckoning())
 
     assert SECRET in copy_context().run(request)
@@ -243,8 +243,8 @@ def test_while_an_order_waits_the_owner_can_carry_it_out_and_nothing_more(told):
     (found,) = check_ledger(stand.owner)
     assert (found.check, found.where) == ("entries", f"vị trí {position}")
     assert "chưa được thi hành" in found.says
-    assert reapply(stand.owner) == Erased(1, 0)
-    assert reapply(stand.owner) == Erased(0, 0)
+    assert reapply_erasures(stand.owner) == ErasureCounts(1, 0)
+    assert reapply_erasures(stand.owner) == ErasureCounts(0, 0)
     assert told_anywhere(office, SECRET) == []
 
 
@@ -256,7 +256,7 @@ def test_names_that_a_backup_brought_back_go_again(told):
     office.put("person.erase", STANDING, law=LAW, reason="yêu cầu", document=PAPER, **of)
     at(office.stand, "update ledger.names set name = 'Trần Văn Mẫu' where person = 'n-777'")
     assert [f.check for f in check_ledger(office.stand.owner)] == ["names"]
-    assert reapply(office.stand.owner) == Erased(0, 1)
+    assert reapply_erasures(office.stand.owner) == ErasureCounts(0, 1)
     assert told_anywhere(office, "Trần Văn Mẫu") == []
     assert told_anywhere(office, "Lê Thị Khác") == ["ledger.names"]
 

@@ -64,7 +64,7 @@ def test_a_submission_under_review_leaves_no_figure_whatever_was_moved_on_it(off
     told = explanation(office.stand.ledger, "2024", A)
     assert (told.way, told.figure, told.totals.review) == ((), None, None)
     office.put("scorecard.complete-review", HEAD, **office.of(A))
-    (completed,) = office.stand.ledger.journal.chosen([last(office)])
+    (completed,) = office.stand.ledger.journal.events_at([last(office)])
     assert (completed.facts.total, completed.facts.lacking) == (None, ())
     declare(office, last(office) - 1)  # the declaration itself: the self-score counts again
     assert office.total(A, "review") == Decimal("942.50")

@@ -17,7 +17,7 @@ from ledger.audit.evidence.zip import unpack_zip
 from ledger.audit.verification import check_bundles
 from ledger.journal.checking.checked_reads import Damaged
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from tests.acts.conftest import (
     COUNCIL,
     DISTRICT,
@@ -171,9 +171,31 @@ def test_the_account_has_both_ballots_the_award_under_its_old_name_and_what_was_
     assert "từ [Thành viên: 9;" in step(found, passed)
     assert f"Phường {A} (nay sổ ghi là Phường Khác)" in step(found, granted)
     assert "VÔ HIỆU: bị tuyên bố ghi nhầm bởi Phòng Nội vụ" in step(found, rating)
+    assert "BỊ GHI ĐÈ" not in step(found, rating)  # the voiding is told only once
     assert "GHI ĐÈ" in step(found, voiding)
     void(office, voiding)
     assert "ĐÃ KHÔI PHỤC" in step(check(log, cut(office, log)), rating)
+
+
+def test_an_overridden_event_keeps_its_label_when_its_text_is_erased(office, log):
+    office.submitted(A)
+    office.put("scorecard.open-review", HEAD, **office.of(A))
+    change = {"criterion": "I.3", "reason": "thiếu minh chứng", "documents": [PAPER]}
+    change |= {"with_deputy": True, **office.of(A)}
+    overridden = office.put("scorecard.adjust", HEAD, points="70", seen="75", **change).position
+    office.put("scorecard.complete-review", HEAD, with_deputy=True, **office.of(A))
+    for unit in UNITS[1:]:
+        office.put("scorecard.miss", HEAD, reason="không gửi", **office.of(unit))
+    office.put("cluster.notify-results", HEAD, addressees=[{"kind": "UNIT", "code": A}], **CLUSTER)
+    office.put("scorecard.adjust", HEAD, points="60", seen="70", **change)
+    assert "BỊ GHI ĐÈ" in step(check(log, cut(office, log)), overridden)
+    office.put(
+        "erasure.order", COUNCIL, council="HD", positions=[overridden], document=PAPER,
+        law="Luật 91/2025/QH15, Điều 14", approver=INSPECTOR.model_dump(mode="json"),
+    )  # fmt: skip
+    account = step(check(log, cut(office, log)), overridden)
+    assert "ĐÃ XÓA" in account
+    assert "BỊ GHI ĐÈ" in account
 
 
 def test_an_override_about_a_rival_is_shown_only_if_it_moved_the_units_outcome(office, log):

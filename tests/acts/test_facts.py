@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.aggregates.conduct import Conduct, counting
+from ledger.aggregates.conduct import Conduct, cases_in_force
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused
 from tests.acts.conftest import (
     COUNCIL,
@@ -342,7 +342,7 @@ def test_the_council_attributes_a_case_to_another_unit_and_back_and_on(office):
             "conduct.attribute", COUNCIL, code="KT1", to=to, document=PAPER,
             reason="hành vi tại đơn vị cũ", **office.of(A),
         )  # fmt: skip
-        return tuple(u for u in UNITS if counting(conduct(office, u).prosecutions))
+        return tuple(u for u in UNITS if cases_in_force(conduct(office, u).prosecutions))
 
     assert attributed(B) == (B,)
     case = conduct(office, B).prosecutions["KT1"]

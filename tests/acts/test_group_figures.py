@@ -68,7 +68,7 @@ def set_by(receipt):
 def total(office):
     """Return the card's total, once its statement and both verifiers are seen to agree."""
     card = office.card(A)
-    figure = card.sum(Layer.COUNCIL)[0]
+    figure = card.total_and_missing(Layer.COUNCIL)[0]
     assert sum(p.effect for p in statement(card.past)) == figure
     assert not [*replay(card.stream, office.stand.journal.history(card.stream))]
     figures_add_up(office.stand.ledger, [card.stream])

@@ -163,7 +163,7 @@ def test_a_form_asks_before_it_takes_another_matter_than_its_address_names(offic
     put("meeting.propose", kind="MIDYEAR", cluster="C1", **place)
     put("meeting.propose", STANDING, kind="COUNCIL", meeting="PHIEN")
     opened = choose_place(office.stand.ledger, STANDING, ACTIONS["meeting.arrange"], place)
-    assert ([field.name for field in opened.asked], opened.codes) == (
+    assert ([field.name for field in opened.fields_to_ask], opened.codes) == (
         ["meeting"],
         {"season": "2024"},
     )

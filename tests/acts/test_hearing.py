@@ -7,13 +7,13 @@ from decimal import Decimal
 import psycopg
 import pytest
 
-from ledger.acts.correcting.falling import falling
+from ledger.acts.correcting.void_cascade import find_void_cascade
 from ledger.aggregates.dispute import DisagreementEscalated, Dispute, HearingFileFrozen
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.questions.disagreements import dispute as questions
-from ledger.questions.disagreements.hearing import digest
+from ledger.questions.disagreements.hearing import hearing_file_digest
 from tests.acts.conftest import (
     COUNCIL,
     HEAD,
@@ -71,7 +71,7 @@ def test_the_file_is_frozen_with_the_report_by_one_act_and_caused_by_it(office):
     assert (frozen.position, frozen.causation) == (report.position + 1, report.position)
     assert report.causation is None
     assert frozen.facts.escalated == report.position
-    assert frozen.facts.sha256 == digest(frozen.facts.file)
+    assert frozen.facts.sha256 == hearing_file_digest(frozen.facts.file)
 
 
 def test_the_file_holds_what_the_council_is_asked_to_decide_on(office):
@@ -219,7 +219,7 @@ def test_whoever_edits_the_file_its_hash_or_what_it_was_worked_out_from_is_found
         file = HearingFileFrozen.model_validate(entry["facts"]).file
         changed = file.model_copy(update={"claimed": Decimal("74.00")})
         entry["facts"]["file"]["claimed"] = "74.00"
-        entry["facts"]["sha256"] = digest(changed)
+        entry["facts"]["sha256"] = hearing_file_digest(changed)
 
     def another_hash(entry):
         entry["facts"]["sha256"] = "0" * 64
@@ -244,7 +244,7 @@ def test_a_ballot_falls_with_the_report_that_it_answers(office):
     report = office.stand.journal.history("dispute/2024/YK1")[1].position
     votes = [{"member": "u-1", "opinion": "FOR"}]
     ballot = office.put("dispute.record-ballot", STANDING, votes=votes, **OF).events[0].position
-    assert [*falling(office.stand.ledger, report, "DEPENDENT").along] == [ballot]
+    assert [*find_void_cascade(office.stand.ledger, report, "DEPENDENT").dependents] == [ballot]
 
 
 def test_a_ballot_is_tied_to_a_held_session_and_shown_with_the_round(office):

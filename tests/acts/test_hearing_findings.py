@@ -7,7 +7,7 @@ import pytest
 from ledger.aggregates.dispute import Dispute, HearingFileFrozen
 from ledger.journal.journal import Act, Mandate
 from ledger.questions.disagreements import dispute as questions
-from ledger.questions.disagreements.hearing import digest, prepare_hearing
+from ledger.questions.disagreements.hearing import hearing_file_digest, prepare_hearing
 from ledger.questions.working_year.calendar import findings_of_cluster
 from ledger.questions.working_year.findings import READING
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, UNITS, A, Office
@@ -92,7 +92,7 @@ def frozen_with(office: Office, procedure) -> questions.HearingFileTold:
                 Dispute, STREAM,
                 lambda d: (
                     d.escalate(HEAD.body, "HEAD", reason="x"),
-                    lambda first: d.freeze(file, sha256, escalated=first),
+                    lambda first: d.freeze_hearing_file(file, sha256, escalated=first),
                 ),
             )
         ],
@@ -115,7 +115,7 @@ def test_findings_of_another_reading_stand_as_they_were_and_the_answer_says_so(o
     other = first.model_copy(update={"reading": READING + 1, "findings": first.findings[:1]})
     told = frozen_with(office, other)
     assert told.reproduced
-    assert told.says == questions.REPRODUCED + questions.OTHER_READING
+    assert told.says == questions.REPRODUCED + questions.OTHER_RULES_VERSION
     assert check_ledger(office.stand.owner) == []
 
 
@@ -133,7 +133,9 @@ def test_a_file_that_calls_the_council_the_districts_is_reproduced(office):
             findings = entry["facts"]["file"]["procedure"]["findings"]
             (against,) = [f for f in findings if f["code"] == "AGAINST_RULES"]
             against["says"] = f"{name} đề nghị{against['says'].partition(' đề nghị')[2]}"
-            entry["facts"]["sha256"] = digest(HearingFileFrozen.model_validate(entry["facts"]).file)
+            entry["facts"]["sha256"] = hearing_file_digest(
+                HearingFileFrozen.model_validate(entry["facts"]).file
+            )
 
         return edited
 
@@ -157,7 +159,7 @@ def test_whoever_edits_the_findings_and_their_hash_is_found(office, change):
     def edited(entry):
         change(entry["facts"]["file"]["procedure"])
         file = HearingFileFrozen.model_validate(entry["facts"]).file
-        entry["facts"]["sha256"] = digest(file)
+        entry["facts"]["sha256"] = hearing_file_digest(file)
 
     assert tampered(office, at, edited) == {
         f"khác với hồ sơ dựng lại từ các sự kiện đến vị trí {at - 2}"

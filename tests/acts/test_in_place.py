@@ -14,8 +14,8 @@ from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Mandate
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.questions.inspecting.entries import contested_entries
-from ledger.questions.inspecting.entry import entry
+from ledger.questions.inspecting.proxy_entries import contested_entries
+from ledger.questions.inspecting.stored_event import entry
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import (
@@ -495,14 +495,14 @@ def test_a_case_that_counts_for_another_unit_is_not_changed_under_that_decision(
 @pytest.fixture
 def meanwhile(monkeypatch):
     """Do something once, after a correction has read the ledger and before it records."""
-    record, works = in_place.in_one_cluster, []
+    record, works = in_place.require_one_cluster_per_unit, []
 
     def later(*given, **named):
         while works:
             works.pop()()
         return record(*given, **named)
 
-    monkeypatch.setattr(in_place, "in_one_cluster", later)
+    monkeypatch.setattr(in_place, "require_one_cluster_per_unit", later)
     return works.append
 
 

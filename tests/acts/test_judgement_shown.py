@@ -6,7 +6,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.kernel.values import VIETNAM, viet_day
-from ledger.questions.inspecting.entry import entry
+from ledger.questions.inspecting.stored_event import entry
 from tests.acts.conftest import HEAD, INSPECTOR, STANDING, A, Office
 from tests.acts.test_lowered_once import lacking, nominate
 from tests.acts.test_ranking import B, criteria, sent

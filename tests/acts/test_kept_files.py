@@ -9,7 +9,7 @@ import pytest
 from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.kept_files import unkept_files
+from ledger.acts.stored_files import missing_file_errors
 from ledger.aggregates.evidence import Evidence
 from ledger.audit.verification import REMARK, check_named_files
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -88,7 +88,7 @@ def test_every_act_that_takes_a_document_is_asked_for_its_file(office):
     bodies = {name: action.body for name, action in ACTIONS.items()}
     taking = {n for n, body in bodies.items() if "DocumentRef" in str(body.model_json_schema())}
     assert len(taking) > 100
-    asked = {n for n in taking if unkept_files(office.stand.ledger, filled(bodies[n]))}
+    asked = {n for n in taking if missing_file_errors(office.stand.ledger, filled(bodies[n]))}
     assert asked == taking
 
 

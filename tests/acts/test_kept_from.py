@@ -6,17 +6,17 @@ from datetime import date, timedelta
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.cli.inspecting.wording import AnswerWords
-from ledger.cli.inspecting.yearly import findings_layout
+from ledger.cli.inspecting.duties import findings_layout
+from ledger.cli.inspecting.wording import AnswerFormatter
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import VIETNAM
 from ledger.questions.working_year.calendar import (
     DutyFinding,
-    borne_out,
     calendar,
     findings_of_cluster,
     findings_of_season,
     findings_of_unit,
+    substantive_findings,
 )
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings.year import findings_to_seal
@@ -98,8 +98,8 @@ def test_without_the_day_a_summary_lists_and_counts_what_it_would_with_it(office
     office.put(ACT, STANDING, council="HD", kept_from="2025-03-01")
     said = findings_of_season(ledger, "2024")
     listed = [f.finding for f in said.findings if not f.is_unrecorded_step]
-    assert [f.finding for f in borne_out(unsaid.findings)] == listed
-    assert stays <= {f.finding for f in borne_out(said.findings)}
+    assert [f.finding for f in substantive_findings(unsaid.findings)] == listed
+    assert stays <= {f.finding for f in substantive_findings(said.findings)}
     folded = [f for f in unsaid.findings if f.before_ledger and f.finding != "FEW_SESSIONS"]
     assert unsaid.unrecorded_duties == said.unrecorded_duties == len(folded)
     own = [f for f in folded if f.unit == A]
@@ -110,7 +110,7 @@ def test_voiding_a_late_entry_leaves_an_unsealed_finding_until_it_is_entered_aga
     ledger = office.stand.ledger
 
     def found():
-        findings = borne_out(findings_of_cluster(ledger, "2024", "C1").findings)
+        findings = substantive_findings(findings_of_cluster(ledger, "2024", "C1").findings)
         return [(f.finding, f.positions) for f in findings if f.finding.endswith("_SIGNING")]
 
     office.put(ACT, STANDING, council="HD", kept_from="2024-12-01")
@@ -141,7 +141,7 @@ def test_the_terminal_tells_unrecorded_steps_once_for_a_cluster(office):
         for unit in UNITS
     ]
     answer = answer.model_copy(update={"findings": steps})
-    short = findings_layout(AnswerWords(ledger, answer, "2024"), answer, whole=False)
+    short = findings_layout(AnswerFormatter(ledger, answer, "2024"), answer, whole=False)
     assert not short.rows
     assert " ".join(short.foot).count("Chưa ghi nhận trong sổ: suy tôn, trình khen") == 1
     assert short.head[0] == "Không có phát hiện nào, ngoài những việc chưa ghi"

@@ -73,7 +73,7 @@ def undo(office, receipt):
 
 
 SHUFFLES = [
-    pytest.param(seed, meeting, marks=[pytest.mark.rotates(only_pinned=True)] * (seed > 3))
+    pytest.param(seed, meeting, marks=[pytest.mark.rotates(only_pinned=True)] * (seed > 1))
     for seed in range(40)
     for meeting in ("preparatory", "conference")
 ]
@@ -298,7 +298,7 @@ def test_two_insertions_at_once_leave_one_right_card(office):
     assert [is_inserted(one.events[0]) for one in receipts] == [True, True]
     assert [clerk.points(december(day))[A, "P.1"] for day in (3, 6, 9)] == [-2, -3, -8]
     assert clerk.card(A).stage is CardStage.REVIEWED
-    assert clerk.card(A).sum(Layer.REVIEW)[0] == clerk.card(A).past[-1].facts.total
+    assert clerk.card(A).total_and_missing(Layer.REVIEW)[0] == clerk.card(A).past[-1].facts.total
     office.stand.check()
 
 

@@ -5,10 +5,10 @@ from datetime import date
 import pytest
 
 from ledger.cli.inspecting.score_wording import award_lines
-from ledger.cli.inspecting.wording import AnswerWords
+from ledger.cli.inspecting.wording import AnswerFormatter
 from ledger.kernel.values import viet
 from ledger.projections.awards import AWARD, AwardDraft
-from ledger.projections.projection import in_memory
+from ledger.projections.projection import rows_in_memory
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility, verdict_words
 from ledger.questions.inspecting.attribution import attribution
@@ -97,7 +97,7 @@ def test_a_nomination_that_is_lowered_is_not_against_the_rules(excellent):
     assert "TRÁI" not in facts.words() + recorded_before.words()
     (event,) = excellent.stand.journal.history(f"award/2024/{A}")
     older = event.model_copy(update={"facts": recorded_before})
-    (row,) = in_memory(AwardDraft, event.stream, [older])[AWARD.name].values()
+    (row,) = rows_in_memory(AwardDraft, event.stream, [older])[AWARD.name].values()
     assert row[AWARD.names.index("contradicts") - AWARD.key] is False  # as the feed has it
     found = findings_of_cluster(excellent.stand.ledger, "2024", "C1").findings
     assert "AGAINST_RULES" not in {f.finding for f in found}
@@ -234,7 +234,7 @@ def test_the_register_says_the_points_of_the_day_beside_those_of_now(office):
     assert (row.points, row.points_then) == (office.total(A, "council"), then)
     assert row.points != then
     assert row.points_then_on == date(2024, 12, 20)
-    first, *_ = award_lines(AnswerWords(office.stand.ledger, register, "2024"), row)
+    first, *_ = award_lines(AnswerFormatter(office.stand.ledger, register, "2024"), row)
     assert f"khi xét ngày 20/12/2024 có {viet(then)}" in first
     (fed,) = feed(office.stand.ledger, "awards").rows
     assert (fed["points"], fed["points_now"]) == (str(row.points_then), str(row.points))

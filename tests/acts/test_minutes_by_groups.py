@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from tests.acts.conftest import HEAD, A, member
@@ -22,6 +22,6 @@ def test_no_line_below_an_unsettled_figure_is_printed_as_agreed(office, code, un
     office.put("dispute.raise", member(A), code="KN", **about, **CLUSTER)
     cards = [{"unit": A, "unsettled": [code]}]
     office.put("cluster.agree-scores", HEAD, meeting=office.prepared(), cards=cards, **CLUSTER)
-    drawing = Drawing(office.stand.ledger, "2024", lambda _: OfficeSettings())
-    printed = texts(drawing.paper(WantedPaper(PaperKind.MINUTES, "C1")))
+    drawing = DocumentBuilder(office.stand.ledger, "2024", lambda _: OfficeSettings())
+    printed = texts(drawing.paper(PaperRequest(PaperKind.MINUTES, "C1")))
     assert ["chưa thống nhất" in text for text in printed if "Cụm chấm" in text] == unsettled

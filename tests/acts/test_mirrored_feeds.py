@@ -59,7 +59,7 @@ def content(name: str, rows: list[dict[str, Any]]) -> Rows:
     """Return what rows say, by key."""
     names = FEEDS[name].columns
     columns = [c for c in names[: names.index(LAST[name]) + 1] if c != "position"]
-    keys = FEEDS[name].key
+    keys = FEEDS[name].key_length
     told = [tuple(row[c] for c in columns) for row in rows]
     return {row[:keys]: row[keys:] for row in told}
 
@@ -96,7 +96,10 @@ class Consumer:
 
     def keys(self, table: str, said: str) -> set[tuple[Any, ...]]:
         rows = self.select(f"select * from reading.{table} where {said} is not null")
-        return {row[: FEEDS["awards" if table == "award" else "disagreements"].key] for row in rows}
+        return {
+            row[: FEEDS["awards" if table == "award" else "disagreements"].key_length]
+            for row in rows
+        }
 
     def lines(self) -> Rows:
         rows = self.select("select * from reading.score_line where type is not null")

@@ -4,7 +4,7 @@ import psycopg
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.name_register import ERASED, NameErased, NameRegister, PersonNamed
+from ledger.aggregates.name_register import ERASED_NAME_LABEL, NameErased, NameRegister, PersonNamed
 from ledger.desk.drafts import forms
 from ledger.exports.reporting.feed_requests import FeedRequest, read_page
 from ledger.journal.beside.names import StoredName
@@ -12,7 +12,7 @@ from ledger.kernel.refusals import NotAllowed, Refused, Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.questions.inspecting.history import event, events, history
 from ledger.questions.organising.officials import official_called
-from ledger.questions.organising.persons import NOBODY, names_of, seer
+from ledger.questions.organising.persons import NOBODY, name_access_of, names_of
 from ledger.questions.reporting.feeds import FEEDS, feed
 from tests.acts.conftest import (
     ADMIN,
@@ -64,7 +64,7 @@ def disciplined(office):
 def told(office, who):
     """Return what a person is shown as the name: of the event, and in the unit's history."""
     ledger = office.stand.ledger
-    to = seer(ledger, who.person, ledger.today())
+    to = name_access_of(ledger, who.person, ledger.today())
     (entry,) = [e for e in history(ledger, "2024", A, to=to).entries if e.person]
     whole = event(ledger, entry.position, to=to)
     assert whole.facts["person"] == entry.person == "n-001"
@@ -81,7 +81,7 @@ def test_only_the_council_its_standing_body_and_inspectors_see_a_name(discipline
 def test_who_is_bound_to_nothing_sees_nothing_and_neither_does_who_asks_for_nobody(disciplined):
     assert told(disciplined, actor("q-99", "PNV", "STANDING_BODY")) is None
     ledger = disciplined.stand.ledger
-    assert seer(ledger, "q-99", ledger.today()) == NOBODY
+    assert name_access_of(ledger, "q-99", ledger.today()) == NOBODY
     assert all(e.person_name is None for e in history(ledger, "2024", A).entries)
     (discipline,) = disciplined.stand.journal.history(f"conduct/2024/{A}")
     assert event(ledger, discipline.position).person_name is None
@@ -123,13 +123,13 @@ def test_after_erasure_it_says_so_and_the_name_is_nowhere(disciplined):
     erased = disciplined.put("person.erase", STANDING, **LAW, **OF).events[0]
     assert NAME not in erased.model_dump_json()
     for who in (COUNCIL, STANDING, INSPECTOR):
-        assert told(disciplined, who) == ERASED == "đã xóa theo quy định"
+        assert told(disciplined, who) == ERASED_NAME_LABEL == "đã xóa theo quy định"
     for who in (member(A), OFFICE, ADMIN):
         assert told(disciplined, who) is None
     assert told_anywhere(disciplined, NAME) == []
     for act, body in (("person.erase", LAW), ("person.name", {"name": "Ai Đó"})):
         refused = disciplined.refused(Refused, act, STANDING, **body, **OF)
-        assert ERASED in refused.says
+        assert ERASED_NAME_LABEL in refused.says
         assert "Ai Đó" not in refused.says
 
 
@@ -203,7 +203,7 @@ def test_an_erasure_is_not_taken_back_since_the_name_would_stay_gone(disciplined
 def test_the_register_says_what_happened_without_the_name():
     paper = DocumentRef(printed="QĐ 3/QĐ-HĐ")
     register = given(NameRegister, stream="name-register/HD")
-    register.when(lambda r: r.name("n-1", known=False, erased=False)).then(
+    register.when(lambda r: r.record_name("n-1", known=False, erased=False)).then(
         PersonNamed(person="n-1")
     )
     assert PersonNamed(person="n-1", again=True).words().startswith("Ghi lại tên của một người")
@@ -280,15 +280,15 @@ def test_an_erased_person_is_erased_from_what_people_are_still_typing(discipline
     disciplined.put("person.name", STANDING, name=NAME, **OF)
 
     def draft(by, **typed):
-        return forms.keep(ledger, by=by, act="x", place={}, typed=[*typed.items()])
+        return forms.save_form(ledger, by=by, act="x", place={}, typed=[*typed.items()])
 
     draft(erased, reason="của chính người đó")
     draft(clerk, reason=f"Ông {NAME.upper()} vắng họp")
     draft(clerk, person=OF["person"])
     draft(clerk, reason="việc khác")
     disciplined.put("person.erase", STANDING, **LAW, **OF)
-    assert forms.waiting(ledger, OF["person"]) == []
-    left = [one.typed for one in forms.waiting(ledger, clerk.person)]
+    assert forms.pending_forms(ledger, OF["person"]) == []
+    left = [one.typed for one in forms.pending_forms(ledger, clerk.person)]
     assert left == [[("reason", "việc khác")], [("person", "")], [("reason", "")]]
 
 

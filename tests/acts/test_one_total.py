@@ -8,7 +8,7 @@ import pytest
 from ledger.aggregates.dispute import Dispute
 from ledger.audit.evidence.bundle import result_of
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.disagreements.dispute_options import options_in
+from ledger.questions.disagreements.dispute_options import dispute_options
 from ledger.questions.disagreements.stake import stakes_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.reporting.feeds import feed
@@ -81,7 +81,7 @@ def test_scoring_the_remaining_criteria_at_the_self_score_changes_no_forecast(of
             read.state(Dispute, "2024", "YK"),
             SupposedCluster(read, "2024", claimant),
         )
-        options = options_in(read, dispute, cluster).options
+        options = dispute_options(read, dispute, cluster).options
         stake = stakes_of(read, "2024", ["YK"])["YK"]
         rows = standings(ledger, "2024", "C1").rows
         return (

@@ -46,7 +46,7 @@ def test_a_note_links_a_deduction_to_a_reprimand_that_comes_later_and_the_link_i
     assert any("tự trừ điểm ở tiêu chí P.1 theo văn bản số 12/UBND-VP" in n for n in sent.notices)
     (one,) = told(office)
     assert (one.application.position, one.application.by) == (sent.position, "UNIT")
-    assert one.standing == (
+    assert one.state_text == (
         "đã áp dụng, trừ 5 điểm ở tiêu chí P.1 (đơn vị tự trừ, theo ghi chú của đơn vị)"
     )
     assert findings(office) == []

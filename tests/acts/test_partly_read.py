@@ -5,9 +5,9 @@ import json
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.needed import Needed
-from ledger.acts.partly_read import refused_besides
-from ledger.kernel.json_input import faults_of_form
+from ledger.acts.partial_validation import further_errors
+from ledger.acts.required_fields import Needed
+from ledger.kernel.json_input import validation_errors
 from tests.acts.conftest import HEAD, PAPER, UNITS, A, lines, member
 from tests.acts.test_refusing import SEVERAL, paths
 
@@ -18,10 +18,10 @@ def besides(office, act, by, given):
     """The places of what the rules refuse besides the faults of form; nothing is recorded."""
     sent = dict(given)
     path = {name: sent.pop(name) for name in ACTIONS[act].parameters}
-    unread = [e["loc"] for e in faults_of_form(ACTIONS[act].body, sent, json.dumps(sent))]
+    unread = [e["loc"] for e in validation_errors(ACTIONS[act].body, sent, json.dumps(sent))]
     assert unread
     head = office.stand.journal.head()[0]
-    refused = refused_besides(office.stand.ledger, act, path, sent, unread, by=by)
+    refused = further_errors(office.stand.ledger, act, path, sent, unread, by=by)
     assert office.stand.journal.head()[0] == head
     return paths(refused) if refused else []
 
@@ -61,7 +61,7 @@ def test_nothing_else_is_told_where_what_others_are_judged_by_cannot_be_read(off
 
 def test_a_value_of_a_wrong_type_is_told_beside_one_that_cannot_be_read():
     sent = {"criterion": "I.3", "points": "12a", "with_deputy": "true", "explanation": "0"}
-    found = faults_of_form(ACTIONS["scorecard.adjust"].body, sent, json.dumps(sent))
+    found = validation_errors(ACTIONS["scorecard.adjust"].body, sent, json.dumps(sent))
     assert sorted(e["loc"] for e in found) == [("explanation",), ("points",), ("with_deputy",)]
 
 
@@ -71,7 +71,7 @@ def test_a_value_of_a_wrong_type_is_told_beside_one_that_cannot_be_read():
 @pytest.mark.parametrize("action", ACTIONS.values(), ids=lambda a: a.name)
 def test_every_act_refuses_a_wrong_name_with_all_fields_that_are_missing(action):
     sent = {"sai_ten": "x"}
-    found = {e["loc"]: e["type"] for e in faults_of_form(action.body, sent, json.dumps(sent))}
+    found = {e["loc"]: e["type"] for e in validation_errors(action.body, sent, json.dumps(sent))}
     missing = {(n,): "missing" for n, f in action.body.model_fields.items() if f.is_required()}
     assert found == {("sai_ten",): "extra_forbidden", **missing}
 

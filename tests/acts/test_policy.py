@@ -7,8 +7,8 @@ import pytest
 
 import ledger.acts  # noqa: F401 — fills the table
 from ledger.acts.act import ACTIONS
-from ledger.acts.matrix import NOTHING_TO_PUT, policy_page
 from ledger.acts.policy import TABLE, may_read, right_held
+from ledger.acts.policy_docs import READ_ONLY_ROLES, policy_page
 from ledger.acts.scope import Scope
 from ledger.aggregates.cluster import (
     Cluster,
@@ -161,7 +161,7 @@ def test_a_role_may_put_what_the_table_says_and_nothing_else(role):
 
 
 def test_feeds_put_nothing():
-    for role in NOTHING_TO_PUT:
+    for role in READ_ONLY_ROLES:
         assert not any(right.role is role for row in TABLE.values() for right in row.may)
 
 
@@ -177,7 +177,7 @@ def test_a_role_of_another_body_puts_nothing_that_is_a_councils_a_clusters_or_a_
     large = {
         act
         for act, row in TABLE.items()
-        if any(r.role is role and r.of == "ledger" for r in row.may)
+        if any(r.role is role and r.scope == "ledger" for r in row.may)
     }
     assert may == large
 

@@ -11,7 +11,15 @@ from ledger.acts.scope import Scope
 from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Mandate
-from ledger.kernel.refusals import Conflict, LedgerError, Moved, NotAllowed, Refused, Stale, Unknown
+from ledger.kernel.refusals import (
+    Conflict,
+    LedgerError,
+    NotAllowed,
+    Refused,
+    Stale,
+    StreamChanged,
+    Unknown,
+)
 from ledger.kernel.values import DocumentRef
 from tests.acts.conftest import (
     ADMIN,
@@ -160,7 +168,7 @@ def test_an_award_granted_while_a_figure_moves_is_noticed_under_the_lock(office)
             document=DocumentRef(**PAPER), reason="thẩm định",
         )  # fmt: skip
 
-    with pytest.raises(Moved):
+    with pytest.raises(StreamChanged):
         desk(office).on(Scorecard, "2024", A).decide(decision)
     assert office.total(A, "council") == Decimal("947.50")
     assert len(desk(office).on(Scorecard, "2024", A).decide(decision).events) == 2

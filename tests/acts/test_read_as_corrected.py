@@ -9,21 +9,21 @@ from pydantic_core import to_jsonable_python
 
 from ledger.audit.evidence.awards import case_of
 from ledger.audit.evidence.card import card_of
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.parts import Notes
 from ledger.inspection.signals.query import signals
-from ledger.projections.eligibility import case, known_now
+from ledger.projections.eligibility import build_unit_case, load_known_facts
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.disagreements.dispute import dispute, hearing_file
-from ledger.questions.inspecting.attribution import concerning, objections_at
-from ledger.questions.inspecting.entries import contested_entries, entered_for
-from ledger.questions.inspecting.event_list import Wanted, whole_list
+from ledger.questions.inspecting.attribution import objections_at, objections_to
+from ledger.questions.inspecting.event_list import EventListFilter, whole_event_list
 from ledger.questions.inspecting.history import history
+from ledger.questions.inspecting.proxy_entries import acts_entered_for, contested_entries
 from ledger.questions.reporting.feeds import feed
-from ledger.questions.scoring.explanation import explanation, way_as_it_was
+from ledger.questions.scoring.explanation import explanation, historical_totals
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
@@ -78,14 +78,14 @@ def read(year, places):
         return places.get(value, value)
 
     of = year.ledger, year.season
-    drawing = Drawing(*of, lambda _: OfficeSettings())
-    summary = drawing.paper(WantedPaper(PaperKind.SUMMARY, "C1"))
+    drawing = DocumentBuilder(*of, lambda _: OfficeSettings())
+    summary = drawing.paper(PaperRequest(PaperKind.SUMMARY, "C1"))
     answers = {
         "findings": findings_of_season(*of),
         "awards": award_register(*of),
         "signals": signals(*of),
         "year": year_of(*of, "C1"),
-        "events": whole_list(*of, Wanted()),
+        "events": whole_event_list(*of, EventListFilter()),
         "without": what_if(
             of[0], Scenario(season=of[1], without=[year.entries["cut"][-1].position])
         ),
@@ -96,7 +96,9 @@ def read(year, places):
         answers[f"card {unit}"] = scorecard(*of, unit)
         answers[f"history {unit}"] = history(*of, unit)
         answers[f"explanation {unit}"] = explanation(*of, unit)
-        answers[f"way {unit}"] = way_as_it_was(of[0].journal.history(f"scorecard/{of[1]}/{unit}"))
+        answers[f"way {unit}"] = historical_totals(
+            of[0].journal.history(f"scorecard/{of[1]}/{unit}")
+        )
     return plain(to_jsonable_python(answers))
 
 
@@ -143,7 +145,9 @@ def test_a_corrected_rating_does_not_overtake_a_later_one_of_the_same_unit(offic
     year.mend("covered", day=3)
     events = shown(year.ledger)
     with year.ledger.reading() as connection:
-        ours = case(known_now(connection, "2024", [A]).known[A]).facts.party_rating
+        ours = build_unit_case(
+            load_known_facts(connection, "2024", [A]).facts_by_unit[A]
+        ).facts.party_rating
     assert ours == case_of(events, office.of(A), card_of([])).rating == "GOOD"
 
 
@@ -229,17 +233,21 @@ def test_an_objection_follows_a_carried_entry_and_a_correction_is_an_entry_of_it
     year = TypedYear(office).verified()
     ledger = year.ledger
     office.put("event.object", member(HEAD_UNIT), entry=year.position("cut"), reason="sai")
-    before = [(a.event.order[0], a.more, a.objected) for a in entered_for(ledger, HEAD_UNIT)]
+    before = [
+        (a.event.order[0], a.other_event_count, a.is_contested)
+        for a in acts_entered_for(ledger, HEAD_UNIT)
+    ]
     year.mend("sheet", day=3)
     assert [
-        (a.event.order[0], a.more, a.objected) for a in entered_for(ledger, HEAD_UNIT)
+        (a.event.order[0], a.other_event_count, a.is_contested)
+        for a in acts_entered_for(ledger, HEAD_UNIT)
     ] == before
     assert [r.position for r in contested_entries(ledger)] == [year.position("cut")]
-    assert len(concerning(objections_at(ledger), {year.position("cut")})) == 1
+    assert len(objections_to(objections_at(ledger), {year.position("cut")})) == 1
     year.mend("cut", points="113")
     year.mend("sheet", day=4)
-    latest = entered_for(ledger, HEAD_UNIT)[0]
-    assert (latest.event.corrects.locked, latest.objected) == (True, False)
+    latest = acts_entered_for(ledger, HEAD_UNIT)[0]
+    assert (latest.event.corrects.locked, latest.is_contested) == (True, False)
     assert [r.position for r in contested_entries(ledger)] == [latest.event.position]
     office.put("event.object", member(HEAD_UNIT), entry=latest.event.position, reason="vẫn sai")
     assert [r.position for r in contested_entries(ledger)] == [year.position("cut")]

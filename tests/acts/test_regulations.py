@@ -7,7 +7,12 @@ import pytest
 
 from ledger.acts.awarding.award_flags import case_of
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
-from ledger.projections.eligibility import case, known_in_memory, streams_about, verdicts
+from ledger.projections.eligibility import (
+    build_unit_case,
+    eligibility_streams,
+    fold_known_facts,
+    verdicts,
+)
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
@@ -125,19 +130,19 @@ def test_an_event_carries_the_regulation_of_its_day_and_is_judged_under_it(year,
     adopt(year, NEW, REFORM, on=date(2025, 6, 1))
     at = complaint(year, day)
     assert year.stand.journal.at(at).regulation == regulation
-    histories = year.stand.journal.histories(streams_about(year.stand.journal, "2025", A))
+    histories = year.stand.journal.histories(eligibility_streams(year.stand.journal, "2025", A))
     assert case_of("2025", A, histories, day).regulation == regulation
 
 
 def test_without_a_day_the_last_regulation_is_meant_and_before_the_first_the_first(year):
     adopt(year, NEW, REFORM)
     complaint(year)
-    histories = year.stand.journal.histories(streams_about(year.stand.journal, "2025", A))
-    known = known_in_memory(histories, "2025", A)
-    assert case(known).regulation == NEW
-    assert case(known, date(2024, 12, 1)).regulation == OLD
-    assert case(known, date(2024, 12, 1)).previous is None
-    assert case(known._replace(facts=())).since is None
+    histories = year.stand.journal.histories(eligibility_streams(year.stand.journal, "2025", A))
+    known = fold_known_facts(histories, "2025", A)
+    assert build_unit_case(known).regulation == NEW
+    assert build_unit_case(known, date(2024, 12, 1)).regulation == OLD
+    assert build_unit_case(known, date(2024, 12, 1)).previous is None
+    assert build_unit_case(known._replace(facts=())).since is None
 
 
 def test_an_award_keeps_the_verdict_of_its_day_whatever_is_adopted_later(year):
@@ -261,11 +266,11 @@ def test_without_the_opening_its_conclusion_is_out_too(year):
     ).position  # fmt: skip
     told = what_if(year.stand.ledger, Scenario(season="2025", without=(at,)))
     assert [c.position for c in told.consequences] == [concluded]
-    assert dict(verdicts(case(known(year))))["CITY_MERIT"].findings[-1].effect == "HINT"
+    assert dict(verdicts(build_unit_case(known(year))))["CITY_MERIT"].findings[-1].effect == "HINT"
 
 
 def known(office):
     journal = office.stand.journal
-    found = known_in_memory(journal.histories(streams_about(journal, "2025", A)), "2025", A)
+    found = fold_known_facts(journal.histories(eligibility_streams(journal, "2025", A)), "2025", A)
     assert found is not None
     return found

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from ledger.audit.evidence.bundle import bundle
-from ledger.audit.evidence.selection import streams_shown
+from ledger.audit.evidence.selection import streams_for_bundle
 from ledger.journal.journal import Cut
 from ledger.kernel.refusals import Refused
 from ledger.questions.owed.debts import debts
@@ -183,7 +183,7 @@ def test_a_raise_that_names_no_paper_leaves_a_range_and_counts_it_once(both):
     adjust(both, "-5", "-10")
     assert accounts(both) == [("APPLIED", 0, 5)] * 2
     assert [one.points_lost for one in told(both, unit=A)] == [5, 0]
-    assert "từ 0 đến 5 điểm" in told(both, unit=A)[1].cost
+    assert "từ 0 đến 5 điểm" in told(both, unit=A)[1].cost_text
 
 
 def test_a_reprimand_that_the_head_wipes_unnamed_can_be_applied_again(both):
@@ -264,7 +264,7 @@ def test_a_bundle_has_the_batch_of_a_reprimand_that_a_cut_only_cites(both):
     both.reviewing(A)
     adjust(both, "-5", "0", cited_numbers="12/UBND-VP")
     ledger = both.stand.ledger
-    shown = streams_shown(ledger, "2024", A, None, Cut(ledger.journal.head()[0]))
+    shown = streams_for_bundle(ledger, "2024", A, None, Cut(ledger.journal.head()[0]))
     assert "reprimand/2024/2024-11" in shown
 
 

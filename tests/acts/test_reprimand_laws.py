@@ -71,7 +71,7 @@ def check_readers(office, views):
     found = [
         f for f in findings_of_unit(ledger, "2024", A, valid_on=TODAY).findings if not f.cured_on
     ]
-    signalled = {p.code: p for p in cluster_record(read, "2024", "C1", TODAY).units[A].papers}
+    signalled = {p.code: p for p in cluster_record(read, "2024", "C1", TODAY).units[A].reprimands}
     for view in views:
         for name in ("state", "points_lost", "points_least", "points_most", "points_returned"):
             assert str(rows[view.code][name]) == str(getattr(view, name))

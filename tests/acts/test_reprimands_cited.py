@@ -85,7 +85,7 @@ def test_a_deduction_that_cites_a_reprimand_applies_it_though_its_batch_comes_la
     (one,) = told(office)
     assert (one.state, one.turn) == ("APPLIED", None)
     assert (one.application.position, one.application.by) == (position, by)
-    assert one.application.lost == 5
+    assert one.application.points_lost == 5
     assert about_reprimands(office) == []
 
 

@@ -139,4 +139,4 @@ def test_the_head_says_so_where_what_does_not_apply_is_not_kept(rescaled):
         "criteria/2024/C1/CHUNG", rescaled.stand.journal.history("criteria/2024/C1/CHUNG")
     )
     assert "II.1" in criteria.leaves(A)
-    assert "II.1" not in criteria.leaves(A, criteria.latest - 1)
+    assert "II.1" not in criteria.leaves(A, criteria.latest_version - 1)

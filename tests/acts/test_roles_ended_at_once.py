@@ -4,7 +4,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.accounts.passes.secret import issue_acting
-from ledger.acts.correcting.replaying import Past, reproduce
+from ledger.acts.correcting.replaying import PastJournal, reproduce
 from ledger.kernel.refusals import NotAllowed, Refused
 from tests.acts.conftest import ADMIN, FIRST, STANDING, actor
 from tests.pages.conftest import application
@@ -32,7 +32,7 @@ def test_its_holder_and_their_pass_lose_it_and_their_events_stay(office, is_new)
     assert program.get("/v1/events/1").status_code == 401
     assert "ngay trong ngày" in ended.facts.words()
     for event in (earlier, ended):
-        (past := Past(ledger)).go_to(event)
+        (past := PastJournal(ledger)).go_to(event)
         assert [again.facts for again in reproduce(event, past)[1]] == [event.facts]
     office.stand.check()
 

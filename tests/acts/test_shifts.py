@@ -8,9 +8,9 @@ from random import Random
 import pytest
 
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
-from ledger.questions.disagreements.stake_words import answer_of
+from ledger.questions.disagreements.stake_words import stake_answer
 from ledger.questions.scoring.standings import standings
-from ledger.questions.supposing.foreseen import awards_moved
+from ledger.questions.supposing.previews import preview_awards
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS, A, member
@@ -112,7 +112,7 @@ def test_a_decision_moves_the_flag_and_only_those_whom_it_concerns(office):
         A: ((FLAG,), (MERIT,)),
         B: ((MERIT,), (FLAG,)),
     }
-    warned = awards_moved(office.stand.ledger, decided.events)
+    warned = preview_awards(office.stand.ledger, decided.events)
     assert [(one.unit, one.after.split()[0]) for one in warned] == [(B, "Cờ"), (A, "Bằng")]
     quota = office.stand.journal.history("guidance/2024")[0]
     assert supposed(office, without=[quota.position]).clusters[0].places_after == ()
@@ -135,7 +135,10 @@ def test_a_tie_for_giay_khen_is_at_stake_and_its_order_is_shown(office):
     office.put("dispute.raise", member(C), code="YK", kind="RANKING", reason="sai", **CLUSTER)
     ledger, matter = office.stand.ledger, {"season": "2024", "dispute": "YK"}
     heard = hearing_sheet(ledger, "2024", "YK")
-    assert (heard.stake.awards, answer_of(heard)) == ((LOCAL,), f"Nếu được xếp trước thì về {C}.")
+    assert (heard.stake.awards, stake_answer(heard)) == (
+        (LOCAL,),
+        f"Nếu được xếp trước thì về {C}.",
+    )
     assert heard.stake.suppositions[0].bands[0].says.endswith(f"{C} không có suất khen thưởng")
 
     office.put("dispute.escalate", HEAD, reason="chưa thống nhất", **matter)

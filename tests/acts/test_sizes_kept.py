@@ -7,7 +7,7 @@ import pytest
 
 from ledger.acts.correcting import replaying
 from ledger.acts.correcting.in_place import entry_at
-from ledger.acts.correcting.requests import acts_that_record, request_of, typed_into
+from ledger.acts.correcting.requests import acts_that_record, request_of, values_for_model
 from ledger.aggregates.scorecard import Layer, ReprimandApplied
 from ledger.kernel.refusals import Refused
 from ledger.questions.scoring.reprimands import reprimands
@@ -210,7 +210,7 @@ def stored(card, monkeypatch):
     card.apply(1, points="-15", seen="0")
     card.apply(2, points="-20", seen="-15")
     with monkeypatch.context() as old:
-        old.setattr(replaying, "applied_from", lambda e, _, before, __, **___: {"before": before, "after": e.after})  # fmt: skip
+        old.setattr(replaying, "deduction_figures", lambda e, _, before, __, **___: {"before": before, "after": e.after})  # fmt: skip
         card.apply(1, points="-5", seen="0", **card.mends(2))
     assert [move[:3] for move in card.moves()] == [(0, -5, None), (-5, -20, None)]
     return card
@@ -242,7 +242,7 @@ def sent_again(office, by, receipt):
         row["seen"] = row.get("before")
     for row in (cut for unit in known.get("table", ()) for cut in unit.get("reprimands", ())):
         row["seen"] = row["before"]
-    given = typed_into(action.body, known) | {name: known[name] for name in action.parameters}
+    given = values_for_model(action.body, known) | {name: known[name] for name in action.parameters}
     corrects = {"position": events[0].position, "whole": True, "reason": "thử"}
     entered = FOR_HEAD if events[0].source else {}
     assert (
@@ -254,7 +254,7 @@ def sent_again(office, by, receipt):
 def test_a_table_and_a_partial_withdrawal_are_read_back_whole(card, office):
     rows = {"document": "VB1", "amount": "5", "included": True}, {"document": "VB2", "amount": "2"}
     sent_again(office, STANDING, table := card.table(*rows))
-    assert [(type(r.facts), r.facts.size) for r in table.events] == [
+    assert [(type(r.facts), r.facts.intended_deduction) for r in table.events] == [
         (ReprimandApplied, 5), (ReprimandApplied, 2),
     ]  # fmt: skip
     given = {"code": "VB1", "document": PAPER, "reason": "nhầm", "units": [B]}

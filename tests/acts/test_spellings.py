@@ -11,10 +11,10 @@ from ledger.aggregates import KINDS
 from ledger.audit.evidence.bundle import bundle
 from ledger.desk.forms.choices import Choices
 from ledger.desk.signing import papers
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.document_builder import PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.printing import render_pdf
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.inspecting.search import search
 from ledger.questions.organising.body import body
@@ -85,7 +85,10 @@ def test_each_name_is_corrected_for_its_own_days_and_as_of_shows_the_old_spellin
     assert (again.facts.position, again.facts.before) == (first.position, "Phường Củ")
 
     names = names_over_time(ledger, None, None)
-    assert names.borne[A].rows == ((first.facts.from_day, "Phường Cũ"), (JUNE, "Phường Mới"))
+    assert names.name_histories[A].rows == (
+        (first.facts.from_day, "Phường Cũ"),
+        (JUNE, "Phường Mới"),
+    )
     assert again.on > date(2024, 5, 31)
     assert names_over_time(ledger, None, date(2024, 5, 31))[A] == "Phường Cũ"
     then = names_over_time(ledger, renamed, None)
@@ -157,8 +160,8 @@ def test_a_paper_of_an_earlier_point_in_time_keeps_its_bytes(office):
 
     def drawn(as_of):
         drawing = papers.drawing(office.stand.ledger, "2024", as_of=as_of, valid_on=None)
-        paper = drawing.paper(WantedPaper(PaperKind.SELF_SCORE, A))
-        return "Phường Viết Đúng" in " ".join(texts(paper)), render_pdf(paper, drawing.at)
+        paper = drawing.paper(PaperRequest(PaperKind.SELF_SCORE, A))
+        return "Phường Viết Đúng" in " ".join(texts(paper)), render_pdf(paper, drawing.recorded_at)
 
     issued = drawn(before)
     corrected(office, first_of(office, f"unit/{A}").position, "Phường Viết Đúng")

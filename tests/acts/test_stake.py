@@ -9,7 +9,7 @@ from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.awarding.unit_result import unit_result
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.stake import agenda_order
-from ledger.questions.disagreements.stake_words import answer_of, question_of
+from ledger.questions.disagreements.stake_words import stake_answer, stake_question
 from tests.acts.conftest import COUNCIL, HEAD, PAPER, STANDING, UNITS, A, member
 from tests.seeds import rotating
 
@@ -42,7 +42,9 @@ def sheet(office, code="YK"):
 
 
 def told(heard):
-    return [(s.says, [(b.label, b.says) for b in s.bands]) for s in heard.stake.distinct]
+    return [
+        (s.says, [(b.label, b.says) for b in s.bands]) for s in heard.stake.distinct_suppositions
+    ]
 
 
 def test_one_flag_tips_only_if_the_rival_wins_its_own_claim(office):
@@ -50,13 +52,13 @@ def test_one_flag_tips_only_if_the_rival_wins_its_own_claim(office):
     limit(office, GOV_FLAG=1)
     claim(office, "YK", A, "374")
     assert (
-        answer_of(sheet(office))
+        stake_answer(sheet(office))
         == "Từ 370,00 đến 374,00 điểm, kết quả xét của các đơn vị không đổi."
     )
     claim(office, "RIVAL", B, "370.50")
     heard = sheet(office)
-    assert question_of(heard) == f"Suất {FLAG} về {A} hay {B}?"
-    assert answer_of(heard) == f"Trên 370,50 điểm thì về {A}."
+    assert stake_question(heard) == f"Suất {FLAG} về {A} hay {B}?"
+    assert stake_answer(heard) == f"Trên 370,50 điểm thì về {A}."
     assert [(says, [label for label, _ in bands]) for says, bands in told(heard)] == [
         (f"Nếu {B} giữ 932,50 điểm", ["từ 370,00 đến 374,00 điểm"]),
         (f"Nếu {B} lên 938,00 điểm", ["dưới 370,50 điểm", "đúng 370,50 điểm", "trên 370,50 điểm"]),
@@ -71,7 +73,7 @@ def test_nothing_is_called_unchanged_while_the_unit_wins_in_one_supposition_only
     claim(office, "OPEN", B, None, "I.2")
     heard = sheet(office)
     assert (heard.stake.tips, heard.stake.units) == ((), (A, B))
-    assert answer_of(heard) == (
+    assert stake_answer(heard) == (
         "Kết quả còn tùy các ý kiến khác đang chờ trong cụm, khối. Chưa tính 1 ý kiến không nêu điểm."
     )
     assert {one.dispute: one.worst for one in heard.stake.claims} == {"RIVAL": 380, "OPEN": None}
@@ -92,7 +94,7 @@ def test_a_disputed_rank_has_the_open_tie_at_stake(office):
     about = {"season": "2024", "cluster": "C1", "kind": "RANKING", "reason": "sai"}
     office.put("dispute.raise", member(B), code="YK", **about)
     heard = sheet(office)
-    assert answer_of(heard) == f"Nếu được xếp trước thì về {B}."
+    assert stake_answer(heard) == f"Nếu được xếp trước thì về {B}."
     assert {*heard.stake.suppositions[0].bands[0].holdings[0].tied} == {A, C}
 
 
@@ -165,6 +167,6 @@ def test_without_a_quota_or_a_rating_the_stake_names_no_contest_and_is_provision
     claim(office, "YK", A, "250")
     claim(office, "RIVAL", B, "250")
     heard = sheet(office)
-    assert question_of(heard).startswith(f"{A} có được xét")
-    assert answer_of(heard).endswith("Tạm tính: đơn vị chưa có xếp loại tổ chức đảng.")
+    assert stake_question(heard).startswith(f"{A} có được xét")
+    assert stake_answer(heard).endswith("Tạm tính: đơn vị chưa có xếp loại tổ chức đảng.")
     assert not any(" về " in says for _, bands in told(heard) for _, says in bands)

@@ -10,13 +10,13 @@ from ledger.acts.policy import TABLE
 from ledger.inspection.signals.query import signals
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.projections.papers import paper_code
+from ledger.projections.cited_documents import paper_code
 from ledger.questions.answer import event_view
-from ledger.questions.inspecting.attribution import concerning, objections_at
+from ledger.questions.inspecting.attribution import objections_at, objections_to
 from ledger.questions.inspecting.document import document
-from ledger.questions.inspecting.entries import contested_entries, entered_for
-from ledger.questions.inspecting.event_list import Wanted, event_list
+from ledger.questions.inspecting.event_list import EventListFilter, event_list
 from ledger.questions.inspecting.history import event as event_whole
+from ledger.questions.inspecting.proxy_entries import acts_entered_for, contested_entries
 from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import (
     ADMIN,
@@ -264,15 +264,15 @@ def test_these_acts_are_never_entered_for_others(office):
 def test_the_body_sees_its_entries_and_objects_and_only_it_takes_that_back(office):
     office.reviewing(A)
     entry, ledger, head = adjusted(office).position, office.stand.ledger, member(HEAD_UNIT)
-    assert [(one.event.position, one.objected) for one in entered_for(ledger, HEAD_UNIT)] == [
-        (entry, False)
-    ]
+    assert [
+        (one.event.position, one.is_contested) for one in acts_entered_for(ledger, HEAD_UNIT)
+    ] == [(entry, False)]
     objection = {"entry": entry, "reason": "Biên bản ghi 375"}
     office.refused(Refused, "event.object", member(A), **objection)
     office.refused(NotAllowed, "event.object", STANDING, on_behalf_of=HEAD_UNIT, **objection)
     raised = office.put("event.object", head, **objection).position
     office.refused(Refused, "event.object", head, **objection)
-    assert [one.reason for one in concerning(objections_at(ledger), {entry})] == [
+    assert [one.reason for one in objections_to(objections_at(ledger), {entry})] == [
         "Biên bản ghi 375"
     ]
     assert [one.position for one in contested_entries(ledger)] == [entry]
@@ -280,10 +280,10 @@ def test_the_body_sees_its_entries_and_objects_and_only_it_takes_that_back(offic
         office.refused(NotAllowed, "event.declare-error", other, position=raised, reason="Bỏ")
 
     office.put("event.declare-error", STANDING, position=entry, reason="Nhầm", along="ACT")
-    assert (contested_entries(ledger), entered_for(ledger, HEAD_UNIT)) == ([], [])
-    assert concerning(objections_at(ledger), {entry})
+    assert (contested_entries(ledger), acts_entered_for(ledger, HEAD_UNIT)) == ([], [])
+    assert objections_to(objections_at(ledger), {entry})
     office.put("event.declare-error", head, position=raised, reason="Xem nhầm")
-    assert not concerning(objections_at(ledger), {entry})
+    assert not objections_to(objections_at(ledger), {entry})
 
 
 def test_the_inspector_lists_all_entries_and_finds_them_under_the_represented_role(office):
@@ -295,7 +295,8 @@ def test_the_inspector_lists_all_entries_and_finds_them_under_the_represented_ro
 
     def found(**wanted):
         return [
-            e.position for e in event_list(office.stand.ledger, "2024", Wanted(**wanted)).events
+            e.position
+            for e in event_list(office.stand.ledger, "2024", EventListFilter(**wanted)).events
         ]
 
     assert found(entered=True, kind="scorecard") == found(entered_for=HEAD_UNIT) == [entry]

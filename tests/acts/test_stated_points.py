@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from ledger.aggregates.scorecard import Layer
-from ledger.aggregates.scorecard.movements import keeps_stated
+from ledger.aggregates.scorecard.movements import is_self_score_restatement
 from ledger.inspection.signals.record import season_record
 from ledger.kernel.refusals import Refused
 from ledger.questions.inspecting.overrides import changes_in
@@ -40,11 +40,11 @@ def review(office, unit=A, cuts=(), **more):
 
 
 def total(office, unit=A):
-    return office.card(unit).sum(Layer.COUNCIL)[0]
+    return office.card(unit).total_and_missing(Layer.COUNCIL)[0]
 
 
 def kept(office, unit=A):
-    return [r for r in office.card(unit).past if keeps_stated(r.facts)]
+    return [r for r in office.card(unit).past if is_self_score_restatement(r.facts)]
 
 
 @pytest.mark.parametrize("seed", range(6))

@@ -864,11 +864,11 @@ def test_a_determination_falls_with_the_last_paper_it_cites():
     (sent, determined) = recorded([nil(), CouncilScoreDetermined(**made)], stream=CARD)
     del sent
     history = [brought, determined]
-    assert consequences(history, {1}).left[2].because_of == 1
-    assert consequences(history, (), {(BATCH, "VB1")}).left == {}
-    both = consequences(history, (), {(BATCH, "VB1"), (BATCH, "VB2")}).left
+    assert consequences(history, {1}).dropped[2].because_of == 1
+    assert consequences(history, (), {(BATCH, "VB1")}).dropped == {}
+    both = consequences(history, (), {(BATCH, "VB1"), (BATCH, "VB2")}).dropped
     assert both[2].because_of is None
-    assert consequences([determined], (), {(BATCH, "VB1"), (BATCH, "VB2")}).left == both
+    assert consequences([determined], (), {(BATCH, "VB1"), (BATCH, "VB2")}).dropped == both
 
 
 def nil() -> ReprimandBatchForwarded:
@@ -880,9 +880,9 @@ def test_an_event_falls_with_the_one_that_its_envelope_says_caused_it():
         [ReviewOpened(submission=1), ReviewCompleted(), ScoreVerified()], stream=CARD
     )
     caused = (*history[:2], history[2].model_copy(update={"causation": 2}))
-    left = consequences(caused, {2}).left
+    left = consequences(caused, {2}).dropped
     assert {p: c.because_of for p, c in left.items()} == {3: 2}
-    assert consequences(history, {2}).left == {}
+    assert consequences(history, {2}).dropped == {}
 
 
 # A whole season
@@ -920,8 +920,8 @@ def begun(office: Office) -> range:
 
 
 def test_leaving_out_nothing_changes_nothing(season):
-    assert consequences(events(season), ()).left == {}
-    assert consequences(events(season), ()).leaning == {}
+    assert consequences(events(season), ()).dropped == {}
+    assert consequences(events(season), ()).citing_dropped == {}
     told = supposed(season, regulation="ha-dong-2024", units=[A])
     assert (told.consequences, told.resting) == ((), ())
     assert not any(u.changed for u in told.units)

@@ -7,7 +7,7 @@ from hashlib import sha256
 import psycopg
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.needed import Needed
+from ledger.acts.required_fields import Needed
 from ledger.kernel.events import TOPICS
 from ledger.kernel.fields import example_of
 from tests.acts import conftest as known

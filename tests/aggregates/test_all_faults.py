@@ -26,7 +26,7 @@ from ledger.aggregates.organisation import Share
 from ledger.aggregates.reading_pass import PassIssued, ReadingPasses
 from ledger.aggregates.results import ResultYear, UnitResults
 from ledger.aggregates.role_binding import RoleBinding
-from ledger.aggregates.scorecard import Adjustment, Scoring, Withdrawal
+from ledger.aggregates.scorecard import Adjustment, ScoringEntry, Withdrawal
 from ledger.aggregates.unit import UnitRegistered
 from ledger.kernel.actors import Role
 from ledger.kernel.events import Chronicle, EnteredInError, Event
@@ -71,9 +71,9 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         cards.card(), cards.submit({**cards.FULL, "I.1": "601", "P.1": "5"}),
         "lines/0/points B.I; lines/5/points B.I",
     )],
-    "Scorecard.miss": [(
+    "Scorecard.record_missing_self_score": [(
         cards.card(),
-        lambda c: c.miss(reason=None, on=date(2024, 12, 5), due=date(2024, 12, 5)),
+        lambda c: c.record_missing_self_score(reason=None, on=date(2024, 12, 5), due=date(2024, 12, 5)),
         "on B.II.1; reason B.II.1",
     )],
     "Scorecard.explain": [(
@@ -109,7 +109,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
     )],
     "Scorecard.score_all": [(
         cards.card(*cards.OPENED), lambda c: c.score_all([
-            Scoring("X.9", Decimal(1), "WH"), Scoring("II.1", Decimal(601), "WH"),
+            ScoringEntry("X.9", Decimal(1), "WH"), ScoringEntry("II.1", Decimal(601), "WH"),
         ]),
         "lines/0/criterion B.I; lines/1/points B.I",
     )],
@@ -373,8 +373,8 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         ),
         "ended_on B.II.4; chair A.I.3",
     )],
-    "Meeting.detail": [(
-        meeting.meeting(HELD), lambda m: m.detail(
+    "Meeting.record_delegates": [(
+        meeting.meeting(HELD), lambda m: m.record_delegates(
             [Delegates("PX01", ["HEAD"]), Delegates("PX09")], head=None, council_observer=False
         ),
         "delegates/0/right B.II.4; delegates/1 B.II.4",
@@ -536,9 +536,9 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
         given(Log, stream="log/1"), lambda s: s.confirm_clock(first=None, last=9, reason=None, head=5),
         "reason; first; last",
     )],
-    "Log.succeed": [(
-        given(Log, stream="log/1"), lambda s: s.succeed(
-            log.Behind("so.vi-du", 9, "gốc", (), "2024-12-01"), origin="o", log="k", **NOTHING
+    "Log.begin_successor": [(
+        given(Log, stream="log/1"), lambda s: s.begin_successor(
+            log.LogGap("so.vi-du", 9, "gốc", (), "2024-12-01"), origin="o", log="k", **NOTHING
         ),
         "reason; document",
     )],
@@ -562,7 +562,7 @@ ALL: dict[str, list[tuple[Given[Any], Any, str]]] = {
 
 ALONE = {
     "nothing can be wrong with it": """
-        Accounts.link Award.end_nomination Inquiries.volunteer Scorecard.flag_recomputation Scorecard.recompute
+        Accounts.link Award.end_nomination Inquiries.volunteer_reason Scorecard.flag_recomputation Scorecard.recompute
         Scorecard.group_adjustment
     """,
     "one rule at most": """
@@ -571,7 +571,7 @@ ALONE = {
         Conduct.open_inspection Evidence.provide EvidenceBundles.make Log.begin Matters.open
         Cluster.establish_earlier Unit.register_earlier ReadingPasses.revoke
         ReportSharing.agree ReportSharing.withdraw
-        Meeting.propose NameRegister.name Unit.register Council.establish RoleBinding.end
+        Meeting.propose NameRegister.record_name Unit.register Council.establish RoleBinding.end
     """,
     "the stage first, then one rule": """
         Award.find_file_incomplete Award.flag_review Cluster.end_leadership Complaint.accept
@@ -579,10 +579,10 @@ ALONE = {
         Complaint.send Complaint.withdraw Conduct.advance_prosecution Conduct.complete_remediation
         Conduct.conclude_inspection Conduct.end_prosecution Council.end_standing_body
         CriteriaSet.carry_over_exemptions
-        CriteriaSet.report Body.end_binding Dispute.escalate Dispute.freeze
-        Dispute.notify_decision Dispute.reopen Dispute.reserve Dispute.settle Dispute.state_position
+        CriteriaSet.report Body.end_binding Dispute.escalate Dispute.freeze_hearing_file
+        Dispute.notify_decision Dispute.reopen Dispute.reserve_opinion Dispute.settle Dispute.state_position
         Dispute.withdraw
-        Matters.conclude Meeting.concur Meeting.treat Meeting.withhold PartyOrganisation.end_coverage
+        Matters.conclude Meeting.concur Meeting.record_content Meeting.withhold_concurrence PartyOrganisation.end_coverage
         PartyOrganisation.register Procedure.find_file_incomplete Scorecard.answer_explanation
         Scorecard.complete_review Scorecard.confirm_changes Scorecard.notify Scorecard.open_review
         UnitResults.cancel Scorecard.send_back Scorecard.verify Season.close

@@ -229,7 +229,7 @@ def decide(outcome="GRANTED", level="CITY_FLAG", **more):
 @pytest.mark.parametrize("outcome", ["GRANTED", "REFUSED", "DEFERRED"])
 def test_an_authority_grants_refuses_or_puts_off(outcome):
     award(NOMINATED, PROPOSED).when(decide(outcome)).then(decided(outcome))
-    assert state(decided(outcome)).granted("CITY_FLAG") is (outcome == "GRANTED")
+    assert state(decided(outcome)).is_granted("CITY_FLAG") is (outcome == "GRANTED")
 
 
 def test_an_authority_may_grant_another_level_than_was_proposed():
@@ -269,8 +269,8 @@ def test_the_districts_own_reward_stands_beside_the_citys():
         state(*GRANTED)
     )
     both = state(*GRANTED, event)
-    assert both.granted("CITY_FLAG")
-    assert both.granted("LOCAL_MERIT")
+    assert both.is_granted("CITY_FLAG")
+    assert both.is_granted("LOCAL_MERIT")
 
 
 # Flagging
@@ -288,7 +288,7 @@ def test_a_flag_says_when_the_verdict_is_that_of_the_grant():
 def test_a_figure_that_moves_after_the_grant_flags_the_award_which_stands():
     award(*GRANTED).when(flag()).then(FLAGGED)
     held = state(*GRANTED, FLAGGED)
-    assert held.granted("CITY_FLAG")
+    assert held.is_granted("CITY_FLAG")
     assert held.decisions["CITY_FLAG"].flags == (99,)
     assert "905,00 điểm" in FLAGGED.words()
     assert "899,00 điểm" in FLAGGED.words()
@@ -341,7 +341,7 @@ def test_only_a_standing_award_is_cancelled(history):
 def test_a_cancelled_award_stays_in_the_record_and_may_be_granted_anew():
     held = state(*GRANTED, CANCELLED)
     assert held.decisions["CITY_FLAG"].outcome == "GRANTED"
-    assert not held.granted("CITY_FLAG")
+    assert not held.is_granted("CITY_FLAG")
     assert decide()(held).outcome == "GRANTED"
 
 
@@ -350,12 +350,12 @@ def test_a_cancelled_award_stays_in_the_record_and_may_be_granted_anew():
 
 def test_a_grant_entered_in_error_was_never_granted():
     history = (*GRANTED, FLAGGED, EnteredInError(position=3, reason="nhầm đơn vị"))
-    assert not state(*history).granted("CITY_FLAG")
+    assert not state(*history).is_granted("CITY_FLAG")
 
 
 def test_a_cancellation_entered_in_error_leaves_the_award():
     history = (*GRANTED, CANCELLED, EnteredInError(position=4, reason="nhầm"))
-    assert state(*history).granted("CITY_FLAG")
+    assert state(*history).is_granted("CITY_FLAG")
 
 
 def test_every_event_says_in_words_what_happened():

@@ -7,10 +7,10 @@ import pytest
 from ledger.aggregates.award import (
     Award,
     AwardBallotRecorded,
+    DossierCheck,
     FileFoundIncomplete,
     FileReceived,
     ProposalReturned,
-    Received,
     StandardFound,
     Votes,
     contradicts,
@@ -62,7 +62,7 @@ def test_a_ballot_needs_its_minutes():
 
 def test_the_last_ballot_of_a_body_counts():
     first, again = ballot(3)(state()), ballot(15)(state())
-    assert state(first, again).procedure.of("CITY_FLAG").ballots == {"COUNCIL": (True, 2)}
+    assert state(first, again).procedure.steps_for("CITY_FLAG").ballots == {"COUNCIL": (True, 2)}
 
 
 def publish(first="2024-12-20", last="2024-12-26", **more):
@@ -73,7 +73,7 @@ def publish(first="2024-12-20", last="2024-12-26", **more):
 @pytest.mark.clause("B.III.1.1")
 def test_publication_has_a_first_and_a_last_day_and_a_paper():
     event = publish()(state(NOMINATED))
-    assert state(event).procedure.of("CITY_FLAG").published == (
+    assert state(event).procedure.steps_for("CITY_FLAG").published == (
         date(2024, 12, 20), date(2024, 12, 26), 1,
     )  # fmt: skip
     award().when(publish(last="2024-12-19")).refused(under=LAW)
@@ -102,7 +102,7 @@ def test_standards_are_met_when_each_is():
 
 def receive(on="2024-12-10", deadline=date(2024, 12, 10), missing=(), **more):
     return lambda a: a.procedure.receive_file(
-        "CITY_FLAG", received_on=date.fromisoformat(on), measured=Received(deadline, missing, 7),
+        "CITY_FLAG", received_on=date.fromisoformat(on), measured=DossierCheck(deadline, missing, 7),
         **{"items": ["BCTT"], **more},
     )  # fmt: skip
 
@@ -118,7 +118,7 @@ def test_a_file_is_late_from_the_day_after_the_deadline_and_received_all_the_sam
 
 def test_a_file_that_lacks_papers_is_received_as_incomplete():
     event = receive(missing=("TT",))(state())
-    assert state(event).procedure.of("CITY_FLAG").file.state == "INCOMPLETE"
+    assert state(event).procedure.steps_for("CITY_FLAG").file.state == "INCOMPLETE"
     award().when(receive(items=["A", "A"])).refused(under=DOSSIER)
 
 
@@ -137,11 +137,13 @@ def test_a_file_is_found_incomplete_returned_and_received_again():
     award().when(gap).refused(under=DOSSIER, saying="chưa nhận hồ sơ")
     award(received).when(gap).then(FileFoundIncomplete(level="CITY_FLAG", missing=("Tờ trình",)))
     returned = back(state(received))
-    assert state(received, returned).procedure.of("CITY_FLAG").file.state == "RETURNED"
+    assert state(received, returned).procedure.steps_for("CITY_FLAG").file.state == "RETURNED"
     award(received, returned).when(back).refused(under=DOSSIER, saying="chưa nhận hồ sơ")
     again = receive("2024-12-12")(state(received, returned))
     assert isinstance(again, FileReceived)
-    assert state(received, returned, again).procedure.of("CITY_FLAG").file.state == "COMPLETE"
+    assert (
+        state(received, returned, again).procedure.steps_for("CITY_FLAG").file.state == "COMPLETE"
+    )
     award(received).when(
         lambda a: a.procedure.return_file("CITY_FLAG", reason=None, document=PAPER)
     ).refused(under=DOSSIER, saying="lý do")
@@ -163,9 +165,9 @@ def test_a_returned_proposal_may_be_made_again():
     )  # fmt: skip
     award(NOMINATED, PROPOSED).when(give_back()).then(returned)
     left = state(NOMINATED, PROPOSED, returned)
-    assert left.proposed is None
+    assert left.proposed_level is None
     again = left.propose("CITY_FLAG", "COUNCIL", document=PAPER, verdict=verdict())
-    assert state(NOMINATED, PROPOSED, returned, again).proposed == "CITY_FLAG"
+    assert state(NOMINATED, PROPOSED, returned, again).proposed_level == "CITY_FLAG"
 
 
 def test_only_a_proposal_that_stands_is_returned_on_paper_and_for_a_reason():
@@ -184,7 +186,7 @@ def test_the_districts_own_reward_has_no_bar_of_points(headline, against):
 
 
 def test_a_ballot_is_not_the_unit_s_proposal():
-    assert Award.folded("award/2024/WA", ()).procedure.of("CITY_FLAG").ballots == {}
+    assert Award.folded("award/2024/WA", ()).procedure.steps_for("CITY_FLAG").ballots == {}
     assert isinstance(ballot()(state()), AwardBallotRecorded)
 
 

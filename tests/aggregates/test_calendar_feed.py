@@ -25,10 +25,10 @@ def test_an_address_opens_to_its_secret_alone_until_it_is_revoked():
         lambda f: f.issue(MARK, issued_to="PX01", label="lịch của văn thư")
     ).then(ISSUED)  # fmt: skip
     feed(ISSUED).when(lambda f: f.revoke(MARK)).then(REVOKED)
-    assert feed(ISSUED).state.opens(SECRET)
-    assert not feed(ISSUED).state.opens(OTHER)
-    assert not feed(ISSUED).state.opens(MARK)
-    assert not feed(ISSUED, REVOKED).state.opens(SECRET)
+    assert feed(ISSUED).state.accepts_secret(SECRET)
+    assert not feed(ISSUED).state.accepts_secret(OTHER)
+    assert not feed(ISSUED).state.accepts_secret(MARK)
+    assert not feed(ISSUED, REVOKED).state.accepts_secret(SECRET)
 
 
 def test_a_secret_is_never_used_twice_and_only_what_is_in_use_is_revoked():

@@ -22,7 +22,7 @@ from ledger.aggregates.conduct import (
     RemediationCompleted,
     ShortcomingFound,
     ShortcomingWithdrawn,
-    counting,
+    cases_in_force,
 )
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import DocumentRef
@@ -308,7 +308,7 @@ def test_an_annulled_discipline_stays_visible_and_counts_no_more():
     conduct(DISCIPLINED).when(annul()).then(ANNULLED)
     held = state(DISCIPLINED, ANNULLED)
     assert held.disciplines["KL1"].positions == (1, 2)
-    assert counting(held.disciplines) == ()
+    assert cases_in_force(held.disciplines) == ()
 
 
 def test_a_discipline_is_annulled_once_on_a_document_with_a_reason():
@@ -394,7 +394,7 @@ def test_the_council_decides_for_which_unit_a_discipline_counts():
     conduct(DISCIPLINED).when(attribute()).then(ELSEWHERE)
     held = state(DISCIPLINED, ELSEWHERE)
     assert held.disciplines["KL1"].counts_for == "WB"
-    assert counting(held.disciplines) == ()
+    assert cases_in_force(held.disciplines) == ()
     assert ELSEWHERE.concerns() == ("WA", "WB")
 
 
@@ -404,8 +404,8 @@ def test_a_prosecution_is_attributed_the_same_way_and_may_come_back():
     conduct(INVESTIGATED, away).when(attribute("KT1", "WA", reason="xét lại")).then(
         back.model_copy(update={"reason": "xét lại"})
     )
-    assert counting(state(INVESTIGATED, away).prosecutions) == ()
-    assert len(counting(state(INVESTIGATED, away, back).prosecutions)) == 1
+    assert cases_in_force(state(INVESTIGATED, away).prosecutions) == ()
+    assert len(cases_in_force(state(INVESTIGATED, away, back).prosecutions)) == 1
 
 
 def test_an_attribution_changes_the_unit_on_a_document_with_a_reason():
@@ -444,7 +444,7 @@ def test_a_finding_needs_a_ground_a_document_and_a_new_code():
 
 def test_every_finding_is_kept_however_many_there_are():
     second = FOUND.model_copy(update={"code": "HC2"})
-    assert [s.code for s in counting(state(FOUND, second).shortcomings)] == ["HC1", "HC2"]
+    assert [s.code for s in cases_in_force(state(FOUND, second).shortcomings)] == ["HC1", "HC2"]
 
 
 WITHDRAWN = ShortcomingWithdrawn(
@@ -459,7 +459,7 @@ def withdraw(code="HC1", document=PAPER, reason="có tài liệu mới"):
 def test_a_withdrawn_finding_lowers_nothing_and_stays_visible():
     conduct(FOUND).when(withdraw()).then(WITHDRAWN)
     held = state(FOUND, WITHDRAWN)
-    assert counting(held.shortcomings) == ()
+    assert cases_in_force(held.shortcomings) == ()
     assert held.shortcomings["HC1"].positions == (1, 2)
 
 
@@ -538,7 +538,7 @@ def withdraw_replacement(code="TH1", document=PAPER, reason="đã có xếp lo�
 
 def test_a_withdrawn_replacement_stands_for_nothing():
     conduct(REPLACED).when(withdraw_replacement()).then(GONE)
-    assert counting(state(REPLACED, GONE).replacements) == ()
+    assert cases_in_force(state(REPLACED, GONE).replacements) == ()
 
 
 def test_a_replacement_is_withdrawn_once_on_a_document_with_a_reason():

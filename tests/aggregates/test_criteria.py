@@ -221,7 +221,7 @@ def test_lines_stay_bound_to_their_version():
         reason="làm lại",
     )
     state = table(ISSUED, second).state
-    assert state.latest == 2
+    assert state.latest_version == 2
     assert list(state.leaves()) == ["A"]
     assert list(state.leaves(version=1)) == ["I.1", "I.2", "II.1", "V.1", "P.1"]
     assert state.leaves(version=1)["I.2"] == Leaf(
@@ -309,8 +309,8 @@ def test_a_criterion_that_does_not_apply_is_treated_as_the_set_says(treatment, k
     ).then(marked(treatment))
     state = table(issued(1, treatment), marked(treatment)).state
     assert ("I.2" in state.leaves("PX01")) is kept
-    assert state.applicable("PX01") == Decimal(reached)
-    assert state.applicable("PX02") == Decimal(1000)
+    assert state.reachable_points("PX01") == Decimal(reached)
+    assert state.reachable_points("PX02") == Decimal(1000)
     assert state.leaves("PX02") == state.leaves()
     if kept:
         assert state.leaves("PX01")["I.2"].span() == (Decimal(200), Decimal(200))
@@ -417,7 +417,7 @@ def test_nothing_is_spared_or_reckoned_before_a_table_is_issued():
         under="B.I", saying="chưa được ban hành"
     )
     with pytest.raises(Refused):
-        table().state.applicable("PX01")
+        table().state.reachable_points("PX01")
 
 
 def test_its_events_are_told_in_words_and_name_their_units():

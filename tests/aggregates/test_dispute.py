@@ -150,7 +150,7 @@ RESERVED = OpinionReserved(matter=MATTER, unit="WB", reason="không đồng ý")
 
 
 def reserve(unit="WB"):
-    return lambda d: d.reserve(unit, reason="không đồng ý")
+    return lambda d: d.reserve_opinion(unit, reason="không đồng ý")
 
 
 @pytest.mark.clause("A.I.3")

@@ -129,6 +129,6 @@ def test_what_a_decision_has_against_it_is_worked_out_for_its_round():
 
 def test_a_file_is_frozen_of_what_is_open_only():
     file = HearingFile(round=1)
-    dispute(RAISED, SETTLED).when(lambda d: d.freeze(file, "0" * 64, escalated=3)).refused(
-        under=CLAUSE
-    )
+    dispute(RAISED, SETTLED).when(
+        lambda d: d.freeze_hearing_file(file, "0" * 64, escalated=3)
+    ).refused(under=CLAUSE)

@@ -10,20 +10,20 @@ import pytest
 from ledger.aggregates.scorecard import Adjustment, Layer, Scorecard, SelfScored
 from ledger.aggregates.scorecard.movements import covered_criteria
 from ledger.aggregates.scorecard.statement import statement
-from ledger.audit.evidence.card import card_of, figures_recorded
-from ledger.audit.evidence.events import Shown
+from ledger.audit.evidence.card import card_of, mismatched_totals
+from ledger.audit.evidence.events import BundleEvent
 from ledger.audit.verification.replaying import replay
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef
-from ledger.projections.projection import in_memory
+from ledger.projections.projection import rows_in_memory
 from ledger.projections.scores import SCORE, SCORE_LINE, CardDraft
-from ledger.questions.supposing.supposed_cards import points_without, settings
+from ledger.questions.supposing.supposed_cards import events_setting_points, points_without
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import GroupCap, Rescaling, Scale
 from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.rulebook.unitemised import above
+from ledger.rulebook.unitemised import enclosing_groups
 
 STREAM, PAPER = "scorecard/2024/PA", DocumentRef(printed="Biên bản số 1/BB")
 BY = Actor(person="p", body="PB", role=Role.HEAD)
@@ -93,7 +93,7 @@ class Drawn:
             return {}, None
         codes, itemises = rng.sample(self.codes, rng.choice((1, 1, 2, 4))), rng.random() < 0.5
         for code in codes:
-            card = card.knowing(code, GROUPS.get(code))
+            card = card.with_group(code, GROUPS.get(code))
         figures = {code: self.within(*card.span_of(code)) for code in codes}
         seen = {code: card.figure(code, Layer.COUNCIL) for code in codes}
         if is_last:
@@ -104,11 +104,11 @@ class Drawn:
             self.record(decided)
         elif rng.random() < 0.2:
             code, at = codes[0], str(len(self.history))
-            applied = self.card.knowing(code, GROUPS.get(code)).apply_reprimand(
+            applied = self.card.with_group(code, GROUPS.get(code)).apply_reprimand(
                 code, seen=None, amount=Decimal("1.00"), reprimand="reprimand/2024/B", code=at,
                 document=PAPER,
             )  # fmt: skip
-            card, figures = self.card.knowing(code, GROUPS.get(code)), {code: applied.after}
+            card, figures = self.card.with_group(code, GROUPS.get(code)), {code: applied.after}
             self.record(*card.with_group_figures(applied, itemises=itemises))
         else:
             lines = [
@@ -132,10 +132,12 @@ class Drawn:
             {"topic": r.topic, "facts": r.facts.model_dump(mode="json", exclude_none=True)}
             for r in self.history
         )
-        return [Shown(n, None, {"stream": STREAM, **e}, None) for n, e in enumerate(stored, 1)]
+        return [
+            BundleEvent(n, None, {"stream": STREAM, **e}, None) for n, e in enumerate(stored, 1)
+        ]
 
     def rows(self):
-        tables = in_memory(CardDraft, STREAM, self.history)
+        tables = rows_in_memory(CardDraft, STREAM, self.history)
         lines = {key[2]: SCORE_LINE.by_name(row) for key, row in tables["score_line"].items()}
         return SCORE.by_name(tables["score"]["2024", "PA"]), lines
 
@@ -149,7 +151,7 @@ def test_a_command_leaves_every_figure_that_it_states(seed):
     for _, figures, _ in drawn.steps():
         card = drawn.card
         for code, points in figures.items():
-            assert card.knowing(code, GROUPS.get(code)).figure(code, Layer.COUNCIL) == points
+            assert card.with_group(code, GROUPS.get(code)).figure(code, Layer.COUNCIL) == points
     assert any(covered_criteria(r.facts) for r in drawn.history)
 
 
@@ -161,7 +163,7 @@ def test_itemising_changes_no_figure_above_it_and_a_new_change_keeps_the_differe
             if len(figures) != 1:
                 continue
             (code,), card = figures, drawn.card
-            for group in before.knowing(code, GROUPS.get(code)).unitemised_groups(
+            for group in before.with_group(code, GROUPS.get(code)).unitemised_groups(
                 code, Layer.COUNCIL
             ):
                 met[itemises, group == TOTAL_LINE] += 1
@@ -179,14 +181,16 @@ def test_postings_and_rows_add_up_to_the_total(seed):
     drawn = Drawn(seed)
     for _ in drawn.steps():
         card, (score, lines) = drawn.card, drawn.rows()
-        postings, total = [*statement(card.past)], card.sum(Layer.COUNCIL)[0]
+        postings, total = [*statement(card.past)], card.total_and_missing(Layer.COUNCIL)[0]
         assert sum(p.effect for p in postings) == postings[-1].total
         assert total in {None, postings[-1].total}
         layer = score["layer"]
         assert card.total == postings[-1].total
         assert score["figure"] == card.summing.total(card.counted_points(Layer(layer)))
-        assert card.sum(Layer(layer))[0] in {None, score["figure"]}
-        if card.sum(Layer(layer))[0] is not None and card.summing.is_sum(score["figure"]):
+        assert card.total_and_missing(Layer(layer))[0] in {None, score["figure"]}
+        if card.total_and_missing(Layer(layer))[0] is not None and card.summing.is_sum(
+            score["figure"]
+        ):
             assert sum(line[layer.lower()] or 0 for line in lines.values()) == score["figure"]
 
 
@@ -196,10 +200,10 @@ def test_the_fold_and_both_verifiers_agree(seed):
     for _ in drawn.steps():
         card, replayed, (score, _) = drawn.card, card_of(drawn.shown()), drawn.rows()
         for layer in Layer:
-            assert replayed.total(layer.value) == card.sum(layer)[0]
+            assert replayed.total(layer.value) == card.total_and_missing(layer)[0]
             assert replayed.figures(layer.value) == card.figures(layer)
         assert replayed.has_zero(score["layer"]) == score["zero"]
-    assert not [*figures_recorded(drawn.shown())]
+    assert not [*mismatched_totals(drawn.shown())]
     assert not [*replay(STREAM, drawn.history)]
 
 
@@ -209,12 +213,14 @@ def test_supposing_the_last_command_away_gives_the_total_before_it(seed):
     for before, figures, _ in drawn.steps():
         if type(drawn.history[-1].facts) is EnteredInError:
             del drawn.history[-1]  # what-if treats the remainders of voidings by its own rule
-        elif figures and (total := before.sum(Layer.COUNCIL)[0]) is not None:
+        elif figures and (total := before.total_and_missing(Layer.COUNCIL)[0]) is not None:
             history = drawn.history
             gone = {r.position for r in drawn.card.past} - {r.position for r in before.past}
-            supposed = settings(history, gone, points_without(history, gone), len(history))
+            supposed = events_setting_points(
+                history, gone, points_without(history, gone), len(history)
+            )
             card = Scorecard.folded(STREAM, [*history, *supposed], gone)
-            assert card.sum(Layer.COUNCIL)[0] == total
+            assert card.total_and_missing(Layer.COUNCIL)[0] == total
             compared += 1
     assert compared
 
@@ -224,7 +230,7 @@ def test_a_card_without_such_figures_has_no_trace_of_them(seed):
     drawn = Drawn(seed, groups=False)
     for _ in drawn.steps():
         assert drawn.rows()[1].keys() == LEAVES.keys()
-        assert not any(above(drawn.card.groups, code) for code in LEAVES)
+        assert not any(enclosing_groups(drawn.card.groups, code) for code in LEAVES)
     for event in drawn.shown():
         for figure in (event.facts, *event.facts.get("lines", ())):
             assert not figure.keys() & {"covers", "itemises", "restates"}

@@ -67,8 +67,8 @@ def test_guidance_without_paper_twice_the_same_or_empty_is_refused(wrong, under,
 
 def test_a_file_is_measured_by_the_papers_asked_for():
     state = Guidance.folded(STREAM, recorded([ISSUED], stream=STREAM))
-    assert state.missing(["KHAC"]) == ("BCTT",)
-    assert state.missing(["BCTT", "KHAC"]) == ()
+    assert state.missing_items(["KHAC"]) == ("BCTT",)
+    assert state.missing_items(["BCTT", "KHAC"]) == ()
 
 
 def tie(units=("WB", "WA"), **more):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.aggregates.log import STREAM, AppKeyReplaced, Behind, Log, Seen, SuccessorBegun
+from ledger.aggregates.log import LOG_STREAM, AppKeyReplaced, Log, LogGap, Seen, SuccessorBegun
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.fields import Link, marks_of
 from ledger.kernel.values import DocumentRef
@@ -20,7 +20,9 @@ def replace(new, signing, **grounds):
 
 
 def succeed(behind):
-    return lambda log: log.succeed(behind, origin="so.vi-du/tiep.9.00", log="khóa", **GROUNDS)
+    return lambda log: log.begin_successor(
+        behind, origin="so.vi-du/tiep.9.00", log="khóa", **GROUNDS
+    )
 
 
 def test_a_successor_log_does_not_call_the_last_shared_event_an_error():
@@ -29,7 +31,7 @@ def test_a_successor_log_does_not_call_the_last_shared_event_an_error():
 
 
 def test_the_key_in_use_announces_the_next():
-    log = given(Log, stream=STREAM)
+    log = given(Log, stream=LOG_STREAM)
     event = log.state.replace_key(SECOND.vkey, signing=FIRST.vkey, **GROUNDS)
     assert (event.app, event.before) == (SECOND.vkey, FIRST.k)
 
@@ -47,32 +49,32 @@ def test_the_key_in_use_announces_the_next():
     ],
 )
 def test_a_key_that_may_not_follow_is_refused(decision):
-    given(Log, REPLACED, stream=STREAM).when(decision).refused(under=None)
+    given(Log, REPLACED, stream=LOG_STREAM).when(decision).refused(under=None)
 
 
 def test_a_key_that_is_not_lost_does_not_announce_itself():
-    log = given(Log, REPLACED, stream=STREAM)
+    log = given(Log, REPLACED, stream=LOG_STREAM)
     log.when(lambda log: log.recover_key(SECOND.vkey, lost=SECOND.k, **GROUNDS)).refused(under=None)
 
 
 def test_no_declaration_of_error_brings_a_replaced_key_back():
-    log = given(Log, REPLACED, EnteredInError(position=1, reason="nhầm"), stream=STREAM)
+    log = given(Log, REPLACED, EnteredInError(position=1, reason="nhầm"), stream=LOG_STREAM)
     assert log.state.app == SECOND.vkey
 
 
 @pytest.mark.parametrize(("size", "may"), [(9, False), (10, True)])
 def test_a_log_follows_only_where_somebody_has_seen_more(size, may):
-    behind = Behind("so.vi-du", 9, "gốc", (Seen(who="nhân chứng", size=size),))
-    log = given(Log, stream=STREAM)
+    behind = LogGap("so.vi-du", 9, "gốc", (Seen(who="nhân chứng", size=size),))
+    log = given(Log, stream=LOG_STREAM)
     if may:
-        assert succeed(behind)(log.state).lacks.endswith("(nhân chứng có 10 sự kiện)")
+        assert succeed(behind)(log.state).loss_description.endswith("(nhân chứng có 10 sự kiện)")
     else:
         log.when(succeed(behind)).refused(under=None)
 
 
 def test_a_key_has_one_other_under_each_name():
     key = SigningKey.new("so.vi-du")
-    again = SigningKey.parse(key.text()).named("so.vi-du/tiep.9.00")
-    assert key.named("so.vi-du/tiep.9.00").vkey == again.vkey
-    assert len({key.vkey, again.vkey, key.named("so.vi-du/tiep.9.01").vkey}) == 3
-    assert key.named("so.vi-du") is key
+    again = SigningKey.parse(key.text()).derived_for("so.vi-du/tiep.9.00")
+    assert key.derived_for("so.vi-du/tiep.9.00").vkey == again.vkey
+    assert len({key.vkey, again.vkey, key.derived_for("so.vi-du/tiep.9.01").vkey}) == 3
+    assert key.derived_for("so.vi-du") is key

@@ -62,7 +62,9 @@ def test_the_council_may_refuse_or_ask_for_another_day_and_the_concurrence_is_go
         outcome="CHANGES_ASKED", proposed_for=DAY, on_day=date(2024, 7, 25), reason="trùng lịch"
     )
     meeting(PROPOSED).when(
-        lambda m: m.withhold("CHANGES_ASKED", on_day=date(2024, 7, 25), reason="trùng lịch")
+        lambda m: m.withhold_concurrence(
+            "CHANGES_ASKED", on_day=date(2024, 7, 25), reason="trùng lịch"
+        )
     ).then(asked)
     assert asked.words() == (
         "Hội đồng đề nghị điều chỉnh nội dung, thời gian cuộc họp dự kiến ngày 18/07/2024, "
@@ -77,8 +79,10 @@ def test_the_council_may_refuse_or_ask_for_another_day_and_the_concurrence_is_go
 
 
 def test_an_objection_needs_a_proposal_and_a_reason():
-    meeting().when(lambda m: m.withhold("REFUSED", reason="không")).refused(under="A.II.3.N-3")
-    meeting(PROPOSED).when(lambda m: m.withhold("REFUSED", reason=None)).refused(
+    meeting().when(lambda m: m.withhold_concurrence("REFUSED", reason="không")).refused(
+        under="A.II.3.N-3"
+    )
+    meeting(PROPOSED).when(lambda m: m.withhold_concurrence("REFUSED", reason=None)).refused(
         under="A.II.3.N-3", saying="phải nêu lý do"
     )
 
@@ -113,7 +117,7 @@ def test_a_meeting_nobody_spoke_of_nothing_at_all_and_a_host_of_the_council_are_
 
 
 def detailing(*delegates: Delegates, observer: bool = False):
-    return lambda m: m.detail(delegates, head="PX02", council_observer=observer)
+    return lambda m: m.record_delegates(delegates, head="PX02", council_observer=observer)
 
 
 @pytest.mark.clause("A.II.2.3.d", "A.II.3.2.c-1", "A.II.3.2.c-2")
@@ -140,7 +144,7 @@ def test_who_came_of_each_unit_is_recorded_with_whom_the_guidance_asks_for_besid
             observer=True,
         )
     ).then(event)
-    assert event.happens_under() == "A.II.3.2.c-2"
+    assert event.governing_clause() == "A.II.3.2.c-2"
     assert event.concerns() == UNITS
     assert event.words() == (
         "Thành phần dự hội nghị sơ kết của C1 ngày 18/07/2024: "
@@ -212,7 +216,9 @@ def test_what_a_meeting_treated_is_recorded_with_what_came_of_it():
         content="đạt 52% kế hoạch",
     )
     meeting(HELD).when(
-        lambda m: m.treat(["HALF_YEAR_REVIEWED", "MODELS_PRAISED"], content="đạt 52% kế hoạch")
+        lambda m: m.record_content(
+            ["HALF_YEAR_REVIEWED", "MODELS_PRAISED"], content="đạt 52% kế hoạch"
+        )
     ).then(event)
     assert event.concerns() == UNITS
     assert event.words() == (
@@ -234,15 +240,17 @@ def test_what_a_meeting_treated_is_recorded_with_what_came_of_it():
     ],
 )
 def test_each_meeting_treats_under_its_own_clause(kind, clause):
-    event = meeting(held(kind)).state.treat(["OTHER"], content="đã bàn")
-    assert event.happens_under() == clause
-    meeting(held(kind)).when(lambda m: m.treat(["OTHER"], content=None)).refused(
+    event = meeting(held(kind)).state.record_content(["OTHER"], content="đã bàn")
+    assert event.governing_clause() == clause
+    meeting(held(kind)).when(lambda m: m.record_content(["OTHER"], content=None)).refused(
         under=clause, saying="phải ghi kết quả"
     )
 
 
 def test_the_minutes_may_tell_the_results_and_the_council_has_no_units():
-    event = meeting(COUNCILS).state.treat(["OTHER"], content=None, document=MINUTES)
+    event = meeting(COUNCILS).state.record_content(["OTHER"], content=None, document=MINUTES)
     assert (event.units, event.document) == ((), MINUTES)
-    meeting().when(lambda m: m.treat(["OTHER"], content="x")).refused(under="A.I.3")
-    meeting(PROPOSED).when(lambda m: m.treat(["OTHER"], content="x")).refused(under="A.II.3.2.b")
+    meeting().when(lambda m: m.record_content(["OTHER"], content="x")).refused(under="A.I.3")
+    meeting(PROPOSED).when(lambda m: m.record_content(["OTHER"], content="x")).refused(
+        under="A.II.3.2.b"
+    )

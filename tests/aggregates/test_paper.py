@@ -4,13 +4,13 @@ from datetime import date
 
 import pytest
 
-from ledger.aggregates.paper import (
+from ledger.aggregates.document_register import (
     DocumentCorrected,
     DocumentRecalled,
     DocumentReplaced,
     PaperRegister,
-    distinct_papers,
-    same_paper,
+    distinct_documents,
+    is_same_document,
 )
 from ledger.kernel.values import DocumentRef
 from tests.given import given
@@ -87,12 +87,12 @@ def test_nothing_more_befalls_a_paper_that_is_gone(gone):
 
 def test_papers_are_the_same_by_their_key_else_as_printed():
     again = FULL.model_copy(update={"printed": "Quyết định số 900"})
-    assert same_paper(FULL, again)
+    assert is_same_document(FULL, again)
     spelt = {"printed": "QĐ 0900", "number": "0900", "issuer": "Ubnd tp", "symbol": "QD-UBND"}
-    assert same_paper(FULL, FULL.model_copy(update=spelt))
-    assert not same_paper(FULL, FULL.model_copy(update={"date": date(2025, 1, 2)}))
-    assert same_paper(DocumentRef(printed="QĐ 900"), FULL)
-    assert not same_paper(OTHER, FULL)
+    assert is_same_document(FULL, FULL.model_copy(update=spelt))
+    assert not is_same_document(FULL, FULL.model_copy(update={"date": date(2025, 1, 2)}))
+    assert is_same_document(DocumentRef(printed="QĐ 900"), FULL)
+    assert not is_same_document(OTHER, FULL)
 
 
 @pytest.mark.parametrize(
@@ -109,14 +109,14 @@ def test_papers_are_the_same_by_their_key_else_as_printed():
 def test_without_a_key_number_and_symbol_decide_unless_day_or_issuer_differ(other, same):
     one = DocumentRef(printed="Quyết định số 77/QĐ-UBND ngày 05/12/2024 của UBND phường An")
     other = DocumentRef(printed=other)
-    assert same_paper(one, other) is same_paper(other, one) is same
-    assert distinct_papers([one, other]) == ([one] if same else [one, other])
+    assert is_same_document(one, other) is is_same_document(other, one) is same
+    assert distinct_documents([one, other]) == ([one] if same else [one, other])
 
 
 def test_issued_papers_without_a_number_are_told_apart_by_their_files():
     one, other = (DocumentRef(printed="Quyết định về việc khen", sha256=c * 64) for c in "ab")
-    assert same_paper(one, one)
-    assert not same_paper(one, other)
+    assert is_same_document(one, one)
+    assert not is_same_document(one, other)
 
 
 @pytest.mark.parametrize(
@@ -131,9 +131,9 @@ def test_issued_papers_without_a_number_are_told_apart_by_their_files():
     ],
 )
 def test_a_place_or_a_year_after_the_symbol_tells_documents_apart(one, other, same):
-    assert same_paper(DocumentRef(printed=one), DocumentRef(printed=other)) == same
+    assert is_same_document(DocumentRef(printed=one), DocumentRef(printed=other)) == same
 
 
 def test_an_issuer_is_the_same_in_full_and_in_short():
     full, short = ({"issuer": f"{body} quận"} for body in ("Ủy ban nhân dân", "UBND"))
-    assert same_paper(FULL.model_copy(update=full), FULL.model_copy(update=short))
+    assert is_same_document(FULL.model_copy(update=full), FULL.model_copy(update=short))

@@ -184,11 +184,11 @@ def test_a_paper_names_at_least_one_unit():
 
 def test_a_standing_paper_of_the_district_is_applicable_to_each_unit_it_names():
     held = state(forwarded(paper(units=("WA", "WB"))))
-    assert held.applicable("VB1", "WB").code == "VB1"
+    assert held.require_applicable("VB1", "WB").code == "VB1"
 
 
 def refused_to_apply(code, unit, *events):
-    batch(*events).when(lambda b: b.applicable(code, unit)).refused(under="C.3-2")
+    batch(*events).when(lambda b: b.require_applicable(code, unit)).refused(under="C.3-2")
 
 
 def test_a_paper_is_not_applicable_to_a_unit_it_does_not_name():
@@ -226,7 +226,7 @@ def test_a_withdrawal_names_the_paper_its_units_and_the_paper_that_withdraws_it(
 def test_a_withdrawn_paper_stays_visible_and_no_longer_stands():
     held = state(forwarded(paper(), paper("VB2", ref("13"))), WITHDRAWN)
     assert tuple(held.documents) == ("VB1", "VB2")
-    assert [d.code for d in held.standing] == ["VB2"]
+    assert [d.code for d in held.unwithdrawn_documents] == ["VB2"]
     assert held.withdrawn == {"VB1": 2}
 
 
@@ -254,7 +254,7 @@ def test_a_batch_entered_in_error_may_be_forwarded_anew_and_its_withdrawals_are_
     wrong = forwarded(paper(units=("WB",)))
     history = (wrong, WITHDRAWN, EnteredInError(position=1, reason="sai đơn vị"))
     batch(*history).when(forward(paper())).then(forwarded(paper()))
-    assert state(*history, forwarded(paper())).standing == (paper(),)
+    assert state(*history, forwarded(paper())).unwithdrawn_documents == (paper(),)
 
 
 # The key of a paper

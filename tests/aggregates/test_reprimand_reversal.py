@@ -72,7 +72,7 @@ def test_what_a_withdrawn_paper_cost_is_given_back_citing_paper_and_withdrawal()
 
 def test_the_card_has_the_points_again_and_knows_what_was_answered():
     after = state(*SCORED, APPLIED, REVERSED)
-    assert after.sum(Layer.REVIEW)[0] == REVERSED.total
+    assert after.total_and_missing(Layer.REVIEW)[0] == REVERSED.total
     assert after.answered == {90: AT + 1}
 
 
@@ -129,8 +129,8 @@ def test_a_line_settled_at_a_meeting_is_given_back_in_the_agreed_layer():
     settled = (*REVIEWED, APPLIED, adjusted("P.1", "-5", "-6", layer="AGREED"))
     event = reverse("-1.00", "-6.00")(state(*settled))
     after = state(*settled, event)
-    assert after.sum(Layer.AGREED)[0] == event.total == Decimal("929.00")
-    assert after.sum(Layer.REVIEW)[0] == Decimal("925.00")
+    assert after.total_and_missing(Layer.AGREED)[0] == event.total == Decimal("929.00")
+    assert after.total_and_missing(Layer.REVIEW)[0] == Decimal("925.00")
 
 
 # By the council
@@ -146,7 +146,7 @@ CITED = ReprimandCited(batch=LATER, code="VB9")
 def test_the_council_cites_a_paper_that_came_after_the_lock(history):
     event = determine({"P.1": "-5"}, {"P.1": "0"}, papers=[LATE])(state(*history))
     assert event.reprimands == (CITED,)
-    assert state(*history, event).first_application(LATE.places).criteria == ("P.1",)
+    assert state(*history, event).first_application(LATE.batch_entries).criteria == ("P.1",)
 
 
 @pytest.mark.clause("C.3-2")
@@ -181,5 +181,5 @@ def test_the_council_answers_a_withdrawal_once_naming_where_it_stands():
 @pytest.mark.clause("C.3-2")
 def test_the_council_answers_no_withdrawal_of_a_paper_that_cost_nothing():
     card(*LOCKED).when(
-        determine({"P.1": "0"}, {"P.1": "-5"}, withdrawals=[Withdrawal((90,), LATE.places)])
+        determine({"P.1": "0"}, {"P.1": "-5"}, withdrawals=[Withdrawal((90,), LATE.batch_entries)])
     ).refused(under="C.3-2", saying="chưa trừ điểm")

@@ -24,8 +24,8 @@ def test_a_person_acts_in_a_role_of_a_body_from_day_to_day():
     assert not state.holds("VP", Role.OFFICE, date(2023, 12, 31))
     assert state.holds("VP", Role.OFFICE, date(2024, 6, 30))
     assert not state.holds("VP", Role.OFFICE, date(2024, 7, 1))
-    assert state.held(date(2024, 12, 31)) == (("PX01", Role.MEMBER),)
-    assert state.held(date(2025, 1, 1)) == ()
+    assert state.roles_on(date(2024, 12, 31)) == (("PX01", Role.MEMBER),)
+    assert state.roles_on(date(2025, 1, 1)) == ()
 
 
 @pytest.mark.clause("A.I.2")

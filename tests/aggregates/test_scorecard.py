@@ -90,8 +90,16 @@ def test_nothing_is_sent_again_once_the_review_opened(history, how_far):
         ((submitted(),), lambda c: c.notify(TO_ALL), "đơn vị WA đã gửi điểm tự chấm"),
         ((), lambda c: c.open_review(), "đơn vị WA chưa gửi điểm tự chấm"),
         (OPENED, lambda c: c.open_review(), "đơn vị WA đã mở rà soát"),
-        ((submitted(),), lambda c: c.miss(reason="x"), "đơn vị WA đã gửi điểm tự chấm"),
-        ((SelfScoreMissing(),), lambda c: c.miss(reason="x"), "đã được ghi nhận không gửi"),
+        (
+            (submitted(),),
+            lambda c: c.record_missing_self_score(reason="x"),
+            "đơn vị WA đã gửi điểm tự chấm",
+        ),
+        (
+            (SelfScoreMissing(),),
+            lambda c: c.record_missing_self_score(reason="x"),
+            "đã được ghi nhận không gửi",
+        ),
         ((), adjust(), "đơn vị WA chưa gửi điểm tự chấm"),
         ((submitted(),), adjust(), "phiếu chưa mở rà soát"),
         ((submitted(),), lambda c: c.complete_review(), "phiếu chưa mở rà soát"),
@@ -182,23 +190,27 @@ def test_a_total_never_exceeds_a_thousand():
 
 @pytest.mark.clause("B.II.1")
 def test_a_missing_self_score_is_recorded_with_its_reason():
-    card().when(lambda c: c.miss(reason="quá hạn quy chế")).then(
+    card().when(lambda c: c.record_missing_self_score(reason="quá hạn quy chế")).then(
         SelfScoreMissing(reason="quá hạn quy chế")
     )
 
 
 def test_a_missing_self_score_without_reason_is_refused():
-    card().when(lambda c: c.miss(reason=None)).refused(under="B.II.1", saying="lý do")
+    card().when(lambda c: c.record_missing_self_score(reason=None)).refused(
+        under="B.II.1", saying="lý do"
+    )
 
 
 @pytest.mark.parametrize("history", [(submitted(),), (SelfScoreMissing(),), OPENED, CLOSED])
 def test_a_self_score_that_came_or_was_missed_is_not_missed_again(history):
-    card(*history).when(lambda c: c.miss(reason="không gửi")).refused(under="B.II.1")
+    card(*history).when(lambda c: c.record_missing_self_score(reason="không gửi")).refused(
+        under="B.II.1"
+    )
 
 
 def test_a_missing_card_invents_no_zeros():
     missing = state(SelfScoreMissing())
-    assert missing.sum(Layer.SELF) == (None, ())
+    assert missing.total_and_missing(Layer.SELF) == (None, ())
     assert missing.stage is CardStage.MISSING
 
 
@@ -352,8 +364,8 @@ def test_a_determination_leaves_the_agreed_layer_as_it_was():
     event = determine({"I.1": "585"}, {"I.1": "590"})(state(*AGREED))
     after = state(*AGREED, event)
     assert after.stage is CardStage.AGREED
-    assert after.sum(Layer.AGREED)[0] == Decimal("930.00")
-    assert after.sum(Layer.COUNCIL)[0] == Decimal("925.00")
+    assert after.total_and_missing(Layer.AGREED)[0] == Decimal("930.00")
+    assert after.total_and_missing(Layer.COUNCIL)[0] == Decimal("925.00")
 
 
 def test_a_second_determination_starts_from_the_first():
@@ -444,4 +456,4 @@ def test_a_closed_card_is_not_closed_again():
 
 
 def test_closing_leaves_the_figures_as_they_are():
-    assert state(*CLOSED).sum(Layer.COUNCIL)[0] == Decimal("930.00")
+    assert state(*CLOSED).total_and_missing(Layer.COUNCIL)[0] == Decimal("930.00")

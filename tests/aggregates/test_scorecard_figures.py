@@ -61,9 +61,12 @@ def test_a_leaf_of_another_body_counts_only_from_that_bodys_figure_on():
 
 @pytest.mark.clause("B.II.2")
 def test_a_layer_that_lacks_a_leaf_is_incomplete_and_never_zero():
-    assert state(*OPENED).sum(Layer.REVIEW) == (None, ("II.1", "II.2"))
-    assert state(*OPENED, scored("II.1", "20", "WH")).sum(Layer.REVIEW) == (None, ("II.2",))
-    assert state(*SCORED).sum(Layer.REVIEW) == (Decimal("930.00"), ())
+    assert state(*OPENED).total_and_missing(Layer.REVIEW) == (None, ("II.1", "II.2"))
+    assert state(*OPENED, scored("II.1", "20", "WH")).total_and_missing(Layer.REVIEW) == (
+        None,
+        ("II.2",),
+    )
+    assert state(*SCORED).total_and_missing(Layer.REVIEW) == (Decimal("930.00"), ())
 
 
 def test_the_body_whose_figure_counts_gives_it_beside_the_units_own():
@@ -113,7 +116,7 @@ def test_an_adjustment_entered_in_error_never_counted():
         adjusted("I.1", "590", "1"),
         EnteredInError(position=len(SCORED) + 1, reason="nhầm dòng"),
     )
-    assert state(*history).sum(Layer.REVIEW)[0] == Decimal("930.00")
+    assert state(*history).total_and_missing(Layer.REVIEW)[0] == Decimal("930.00")
     assert state(*history).version == len(history)
 
 
@@ -124,9 +127,14 @@ def test_moved_lines_on_a_self_score_entered_in_error_are_no_total_and_not_zero(
         adjusted("I.1", "590", "580"),
         EnteredInError(position=1, reason="gửi nhầm phiếu"),
     )
-    assert [state(*history).sum(layer) for layer in Layer] == [(None, ())] * len(Layer)
+    assert [state(*history).total_and_missing(layer) for layer in Layer] == [(None, ())] * len(
+        Layer
+    )
     assert state(*history).complete_review().total is None
-    assert state(*SCORED[:2], EnteredInError(position=1)).sum(Layer.SELF) == (None, ())
+    assert state(*SCORED[:2], EnteredInError(position=1)).total_and_missing(Layer.SELF) == (
+        None,
+        (),
+    )
 
 
 # What does not apply, with full marks
@@ -246,7 +254,7 @@ def test_the_story_of_unit_a_ends_at_938_50():
                 history,
                 lambda c, n=criterion, p=final, b=by: c.score(n, p, scored_by=b),
             )
-    assert state(*history).sum(Layer.REVIEW)[0] == Decimal("945.50")
+    assert state(*history).total_and_missing(Layer.REVIEW)[0] == Decimal("945.50")
 
     told(
         history,
@@ -272,7 +280,7 @@ def test_the_story_of_unit_a_ends_at_938_50():
 
     final = state(*history)
     assert final.stage is CardStage.AGREED
-    assert [final.sum(layer)[0] for layer in Layer] == [
+    assert [final.total_and_missing(layer)[0] for layer in Layer] == [
         Decimal("947.50"),
         Decimal("935.50"),
         Decimal("935.50"),
@@ -332,8 +340,8 @@ def test_a_total_is_rescaled_exactly_and_rounded_down_once(first, penalty, total
 def test_every_layer_of_a_rescaled_card_is_rescaled():
     points = {"I.1": "590", "II.1": "20", "II.2": "30", "V.1": "10", "P.1": "0"}
     state = given(Scorecard, rescaled(points), ReviewOpened(submission=1), stream=STREAM).state
-    assert state.sum(Layer.SELF)[0] == Decimal("928.57")
-    assert state.sum(Layer.REVIEW) == (None, ("II.1", "II.2"))
+    assert state.total_and_missing(Layer.SELF)[0] == Decimal("928.57")
+    assert state.total_and_missing(Layer.REVIEW) == (None, ("II.1", "II.2"))
     scored = state.score("II.1", Decimal("20.00"), scored_by="HEAD")
     assert scored.total is None
     state = given(
@@ -349,7 +357,7 @@ def test_every_layer_of_a_rescaled_card_is_rescaled():
 def test_a_figure_left_of_a_self_score_entered_in_error_makes_no_total_of_zero():
     left = (*SCORED, EnteredInError(position=1, reason="nhầm phiếu"))
     card = given(Scorecard, *left, stream=STREAM).state
-    assert card.sum(Layer.REVIEW) == (None, ())
+    assert card.total_and_missing(Layer.REVIEW) == (None, ())
     assert card.complete_review().total is None
 
 

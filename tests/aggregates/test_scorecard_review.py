@@ -142,8 +142,8 @@ def test_an_adjustment_may_not_rest_on_an_explanation_of_another_line():
 @pytest.mark.clause("B.II.4")
 def test_a_line_moved_at_the_preparatory_meeting_leaves_the_reviewed_layer_as_it_was():
     moved = state(*REVIEWED, adjusted("I.1", "590", "595", layer="AGREED"))
-    assert moved.sum(Layer.REVIEW) == (Decimal("930.00"), ())
-    assert moved.sum(Layer.AGREED) == (Decimal("935.00"), ())
+    assert moved.total_and_missing(Layer.REVIEW) == (Decimal("930.00"), ())
+    assert moved.total_and_missing(Layer.AGREED) == (Decimal("935.00"), ())
 
 
 def test_an_adjustment_at_a_meeting_is_of_the_agreed_layer():
@@ -233,8 +233,8 @@ def test_a_reprimand_on_a_line_settled_at_a_meeting_moves_the_agreed_layer_and_i
     event = apply(points="-7.00", seen="-2.00")(state(*settled))
     assert event.total == Decimal("923.00")
     after = state(*settled, event)
-    assert after.sum(Layer.AGREED)[0] == event.total
-    assert after.sum(Layer.REVIEW)[0] == Decimal("930.00")
+    assert after.total_and_missing(Layer.AGREED)[0] == event.total
+    assert after.total_and_missing(Layer.REVIEW)[0] == Decimal("930.00")
 
 
 def test_the_total_an_event_records_is_the_one_the_card_then_has():
@@ -243,7 +243,7 @@ def test_the_total_an_event_records_is_the_one_the_card_then_has():
     for move in moves:
         event = move(state(*history))
         history.append(event)
-        assert state(*history).sum(Layer.REVIEW)[0] == event.total
+        assert state(*history).total_and_missing(Layer.REVIEW)[0] == event.total
 
 
 # Explanations
@@ -335,8 +335,8 @@ def test_an_explanation_is_answered_once():
 
 
 def test_a_criterion_awaits_its_scorer_from_the_review_until_it_has_points_or_is_locked():
-    assert state(submitted()).awaits({"HEAD"}) == ()
-    assert state(*OPENED).awaits({"HEAD"}) == ("II.1",)
-    assert state(*OPENED).awaits({"STANDING_BODY"}) == ("II.2",)
-    assert state(*SCORED).awaits({"HEAD", "STANDING_BODY"}) == ()
-    assert state(*AGREED).awaits({"HEAD", "STANDING_BODY"}) == ()
+    assert state(submitted()).unscored_criteria({"HEAD"}) == ()
+    assert state(*OPENED).unscored_criteria({"HEAD"}) == ("II.1",)
+    assert state(*OPENED).unscored_criteria({"STANDING_BODY"}) == ("II.2",)
+    assert state(*SCORED).unscored_criteria({"HEAD", "STANDING_BODY"}) == ()
+    assert state(*AGREED).unscored_criteria({"HEAD", "STANDING_BODY"}) == ()

@@ -80,7 +80,7 @@ def on_line(card, code):
     yield [lambda c: c.reverse_reprimand(now + 4, seen=seen, document=MINUTES, reason="x", **back)]
     locking = [*ending, agree()] if ending or card.stage == "REVIEWED" else []
     yield *locking, determine({code: now + 2}, {code: now})
-    if card.takes(code):
+    if card.accepts_recomputation(code):
         due = RecomputedFigure(code, now, Computed(unrounded=str(int(now) - 1)))
         yield [lambda c: c.recompute(due, because_of=1, moved_by=None)]
 
@@ -125,7 +125,8 @@ def check(history):
         (r.position, SIZES[type(r.facts)])
         for n, r in enumerate(valid)
         if type(r.facts) in SIZES and (before := Scorecard.folded(STREAM, valid[:n])).leaves
-        if type(r.facts) is not events.LineRecomputed or before.takes(r.facts.criterion)
+        if type(r.facts) is not events.LineRecomputed
+        or before.accepts_recomputation(r.facts.criterion)
     ]
     acts = [row for row in rows if row.criterion and row.kind != "REMAINDER"]
     assert [row.event.position for row in acts] == [at for at, _ in sizes]

@@ -21,7 +21,7 @@ from ledger.aggregates.unit import (
     UnitRenamed,
 )
 from ledger.kernel.values import DocumentRef
-from ledger.rulebook.succession import Share, Transfer, given_by, taken_by
+from ledger.rulebook.succession import Share, Transfer, shares_by_predecessor, shares_by_successor
 from tests.given import given
 
 PAPER = DocumentRef(printed="NQ 1656/NQ-UBTVQH15")
@@ -45,11 +45,11 @@ def test_transfers_are_read_from_either_end():
         Transfer(predecessor="B", successor="X", part="khu 1"),
         Transfer(predecessor="B", successor="Y", part="khu 2"),
     ]
-    assert given_by(transfers) == {
+    assert shares_by_predecessor(transfers) == {
         "A": (Share(code="X"),),
         "B": (Share(code="X", part="khu 1"), Share(code="Y", part="khu 2")),
     }
-    assert taken_by(transfers) == {
+    assert shares_by_successor(transfers) == {
         "X": (Share(code="A"), Share(code="B", part="khu 1")),
         "Y": (Share(code="B", part="khu 2"),),
     }

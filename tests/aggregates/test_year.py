@@ -65,7 +65,7 @@ def test_the_cluster_adopts_its_rules_at_a_meeting_with_the_last_day_for_self_sc
     assert year(ADOPTED).state.self_score_due == (DUE, 1)
     assert year().state.self_score_due is None
     assert ADOPTED.concerns() == UNITS
-    assert ADOPTED.happens_under() == "A.II.1.1"
+    assert ADOPTED.governing_clause() == "A.II.1.1"
     assert ADOPTED.words() == (
         "Thông qua quy chế hoạt động Quy chế số 01/QC-C1 ngày 15/03/2024 tại cuộc họp GU; "
         "hạn gửi điểm tự chấm đến hết ngày 06/12/2024"
@@ -104,7 +104,7 @@ def test_the_pledge_is_signed_by_members_who_are_named():
         signers=UNITS[:2],
     )
     year().when(adopting("PLEDGE", signers=UNITS[:2])).then(event)
-    assert event.happens_under() == "A.II.1.2"
+    assert event.governing_clause() == "A.II.1.2"
     assert event.words().startswith("PX01, PX02 ký giao ước thi đua Quy chế số 01/QC-C1")
     year().when(adopting("PLEDGE")).refused(under="A.II.1.2", saying="các đơn vị ký")
     year().when(adopting("PLEDGE", signers=("PX01", "PX01"))).refused(
@@ -136,7 +136,7 @@ def test_a_later_version_names_the_one_it_replaces_which_stays_recorded():
     ).then(second)
     assert "thay văn bản tại sự kiện số 1" in second.words()
     state = year(ADOPTED, second).state
-    assert state.standing("REGULATION") == (2,)
+    assert state.positions_in_force("REGULATION") == (2,)
     assert state.papers[1].replaced_by == 2
     assert state.self_score_due == (date(2024, 12, 10), 2)
     for gone in (1, 7):
@@ -306,7 +306,7 @@ def test_the_cluster_reports_to_the_council_through_its_standing_body():
             document=PAPER,
         )
     ).then(event)
-    assert event.happens_under() == "A.II.2.1.a"
+    assert event.governing_clause() == "A.II.2.1.a"
     assert event.words() == (
         "Đơn vị PX02 báo cáo 6 tháng kết quả thi đua của cụm, khối, gửi Hội đồng TĐKT (qua PNV) "
         "ngày 05/07/2024, theo 12/BC-C1"
@@ -317,7 +317,7 @@ def test_a_member_reports_to_the_head():
     event = ReportSubmitted(
         of_cluster=False, unit="PX03", period="YEAR", sent_on=DAY, document=PAPER
     )
-    assert event.happens_under() == "A.II.2.3.b"
+    assert event.governing_clause() == "A.II.2.3.b"
     assert event.words() == (
         "Đơn vị PX03 báo cáo 01 năm của đơn vị, gửi cụm, khối trưởng ngày 15/03/2024, theo 12/BC-C1"
     )
@@ -414,7 +414,7 @@ def test_units_or_the_cluster_are_reminded_of_a_duty(by_helper, whole, clause, w
             "MODELS", ("PX02",), by_helper=by_helper, whole_cluster=whole, sent_on=DAY
         )
     ).then(event)
-    assert event.happens_under() == clause
+    assert event.governing_clause() == clause
     assert event.concerns() == ("PX02",)
     assert event.words() == f"{words}đăng ký mô hình, chuyên đề thi đua, ngày 15/03/2024"
     for units in ((), ("PX01", "PX01")):

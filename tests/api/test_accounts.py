@@ -9,7 +9,7 @@ from api.sign_in.tokens import Issuer
 from ledger.acts.act import ACTIONS, PRIVATE
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.beside.accounts import all_accounts
-from ledger.journal.erasure import reapply
+from ledger.journal.erasure import reapply_erasures
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.fields import fields_with
@@ -124,7 +124,9 @@ def test_a_row_that_no_event_linked_proves_nothing(office):
     assert signed_in(office, "ke-gian").status_code == 403
     found = check_ledger(office.stand.owner, [KEY_OF_APP.verifier])
     assert [(f.check, f.where) for f in found] == [("accounts", "người mang mã p-donvi")]
-    assert reapply(office.stand.owner).accounts == 0  # it may be evidence, and opens nothing
+    assert (
+        reapply_erasures(office.stand.owner).accounts == 0
+    )  # it may be evidence, and opens nothing
     with psycopg.connect(office.stand.owner) as connection:
         connection.execute("delete from ledger.accounts")
 
@@ -154,7 +156,7 @@ def test_a_persons_erasure_takes_their_accounts_and_a_restored_one_goes_again(of
             before,
         )
     assert signed_in(office).status_code == 403
-    assert reapply(office.stand.owner).accounts == 2
+    assert reapply_erasures(office.stand.owner).accounts == 2
     assert rows(office) == []
 
 

@@ -13,7 +13,7 @@ from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import VIETNAM
 from ledger.operations.bootstrap import rebuild
 from ledger.questions.working_year.calendar import calendar
-from ledger.questions.working_year.ics_feed import ics, ledger_mark
+from ledger.questions.working_year.ics_feed import ics, ledger_fingerprint
 from tests.api.office import HEAD, PAPER, TODAY, UNIT
 
 CLUSTER = "/v1/seasons/2024/clusters/C1"
@@ -180,5 +180,5 @@ def test_the_same_duty_of_two_ledgers_has_two_names_and_each_names_who_publishes
     web.done(issue(web))
     served = icalendar.Calendar.from_ical(web.get(FEED, None).content).walk("VEVENT")
     assert {str(e["uid"]).partition("@")[2] for e in served} == {
-        f"{ledger_mark(web.ledger)}.thidua"
+        f"{ledger_fingerprint(web.ledger)}.thidua"
     }

@@ -7,7 +7,7 @@ from fastapi import FastAPI, Form, Request
 from pydantic import BaseModel
 from starlette.testclient import TestClient
 
-from api.bodies import Route, limited_form
+from api.bodies import StrictBodyRoute, limited_form
 from ledger.kernel.json_input import JsonNumber
 
 
@@ -18,7 +18,7 @@ class Measure(BaseModel):
 @pytest.fixture
 def client():
     app = FastAPI()
-    app.router.route_class = Route
+    app.router.route_class = StrictBodyRoute
 
     @app.post("/json")
     def is_exact(measure: Measure):

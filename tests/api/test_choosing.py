@@ -7,7 +7,7 @@ from starlette.testclient import TestClient
 from api.app import create_app
 from api.main import demo_token
 from api.sign_in.cookies import own_cookies
-from api.sign_in.entrance import callback
+from api.sign_in.entrance import callback_url
 from api.sign_in.identity import Identity, identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.accounts import person_choice
@@ -89,7 +89,9 @@ PROXIED = {
 def test_through_a_proxy_nobody_chooses_a_person_and_the_page_says_what_is_missing(
     visitor, headers, monkeypatch
 ):
-    monkeypatch.setattr(person_choice, "kept_on_trial", lambda _: {"2026"})  # a visitor's table
+    monkeypatch.setattr(
+        person_choice, "seasons_saved_in_trial", lambda _: {"2026"}
+    )  # a visitor's table
     client = visitor(demo_only=True)
     refused = choose(client, **headers)
     assert (refused.status_code, "set-cookie" in refused.headers) == (403, False)
@@ -229,4 +231,4 @@ def test_a_trial_that_ended_signs_nobody_out_who_has_an_account(visitor, served)
 def test_the_provider_leads_back_to_the_public_address_whatever_the_proxy_calls_us(visitor):
     client = visitor(public_url=PUBLIC, **ISSUED)
     request = Request({"type": "http", "app": client.app, "headers": [(b"host", b"127.0.0.1")]})
-    assert callback(request) == f"{PUBLIC}/sign-in/callback"
+    assert callback_url(request) == f"{PUBLIC}/sign-in/callback"

@@ -7,7 +7,7 @@ import pytest
 
 from ledger import public
 from ledger.kernel.values import VIETNAM
-from ledger.questions.cuts import moment
+from ledger.questions.cuts import parse_moment
 
 QUESTIONS = [
     name
@@ -37,20 +37,20 @@ def test_a_day_is_answered_as_its_text_is(reviewed, name):
     ledger = reviewed.ledger
     recorded = ledger.cut(None)[1].recorded_at.astimezone(VIETNAM).date()
     for day in date(2001, 1, 1), recorded, date(2100, 1, 1):
-        assert answer(ledger, name, day) == answer(ledger, name, moment(day.isoformat()))
+        assert answer(ledger, name, day) == answer(ledger, name, parse_moment(day.isoformat()))
 
 
 @pytest.mark.parametrize("name", QUESTIONS)
 def test_a_day_outside_the_years_of_the_ledger_is_invalid_as_its_text_is(reviewed, name):
     for day in date(1999, 12, 31), date(2101, 1, 1), date.max:
         with pytest.raises(public.Invalid) as text:
-            moment(day.isoformat())
+            parse_moment(day.isoformat())
         assert answer(reviewed.ledger, name, day) == ("invalid", text.value.says)
 
 
 def test_a_scenario_takes_a_day():
     scenario = public.Scenario(season="2024", as_of=date(2024, 12, 20))
-    assert scenario.as_of == moment("2024-12-20")
+    assert scenario.as_of == parse_moment("2024-12-20")
 
 
 def test_a_time_without_an_offset_is_invalid(reviewed):

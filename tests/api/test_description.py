@@ -10,7 +10,7 @@ from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.acts.act import ACTIONS
-from ledger.acts.needed import Needed
+from ledger.acts.required_fields import Needed
 
 
 @pytest.fixture(scope="module")

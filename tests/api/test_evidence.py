@@ -4,8 +4,8 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.app import create_app
-from api.pages.inspecting.proving import SENT_BYTES
-from ledger.audit.evidence.single import single_file
+from api.pages.inspecting.evidence_bundles import MAX_BUNDLE_BYTES
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from tests.api.test_acts import problem
 from tests.audit.evidence.published import Log
@@ -100,7 +100,9 @@ def test_what_is_no_bundle_is_told_so(review, log, pages):
     assert "không phải tệp zip của một gói chứng cứ" in told.text
     assert "<b>goi" not in told.text
     assert "Chưa chọn tệp nào" in pages("POST", "/evidence", data={"policy": ""}).text
-    large = pages("POST", "/evidence", files={"bundle": ("x.zip", bytes(SENT_BYTES + 3_000_000))})
+    large = pages(
+        "POST", "/evidence", files={"bundle": ("x.zip", bytes(MAX_BUNDLE_BYTES + 3_000_000))}
+    )
     assert large.status_code == 413
 
 
@@ -117,4 +119,4 @@ def test_who_may_make_a_bundle_finds_a_form_for_it_and_others_whom_to_ask(review
 
 
 def test_the_verifier_is_handed_out_as_the_file_that_outsiders_run(pages):
-    assert pages("GET", "/evidence/verify.py").text == single_file()
+    assert pages("GET", "/evidence/verify.py").text == standalone_verifier_source()

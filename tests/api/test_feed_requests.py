@@ -10,7 +10,7 @@ from jsonschema import Draft202012Validator
 
 from api.routes.feeds import RESUME
 from ledger.exports.reporting.feed_requests import SERVED
-from ledger.questions.reporting.feed_files import FeedFormat, text_of
+from ledger.questions.reporting.feed_files import FeedFormat, serialise_rows
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.api.test_acts import problem
 
@@ -52,8 +52,8 @@ def test_a_program_may_send_its_after_again_with_the_link_to_the_next_page(revie
 
 def test_only_numbers_get_a_comma_and_no_cell_is_a_formula():
     row = {"code": "1.2", "points": "-1.20", "text": "=1;2", "none": None}
-    form = FeedFormat("text/csv", comma=True)
-    text = "".join(text_of(form, tuple(row), [row], {"points", "none"}))
+    form = FeedFormat("text/csv", has_decimal_comma=True)
+    text = "".join(serialise_rows(form, tuple(row), [row], {"points", "none"}))
     assert text == '\ufeffcode;points;text;none\r\n1.2;-1,20;"\'=1;2";\r\n'
 
 

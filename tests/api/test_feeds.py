@@ -29,7 +29,7 @@ def pages(web, feed, *, limit=2, after=0, as_of=None):
 
 
 def place(feed, row):
-    return (row["position"], *(row[c] for c in FEEDS[feed].columns[: FEEDS[feed].key]))
+    return (row["position"], *(row[c] for c in FEEDS[feed].columns[: FEEDS[feed].key_length]))
 
 
 @pytest.mark.parametrize("feed", FEEDS)

@@ -10,7 +10,7 @@ import pytest
 from docx import Document
 from openpyxl import Workbook
 
-from ledger.desk.drafts.paper_files import FILE_BYTES, KINDS
+from ledger.desk.drafts.paper_files import FILE_BYTES, FILE_KINDS
 from tests.api.office import ADJUSTED, CARD, HEAD, LINES, UNIT
 from tests.api.test_acts import problem
 
@@ -100,7 +100,7 @@ def test_only_some_kinds_are_kept(fresh, kind):
     problem(send(fresh, b"<script>", kind), 415, "unsupported-media-type")
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", FILE_KINDS)
 def test_a_paper_is_of_the_kind_it_says(fresh, kind):
     assert send(fresh, b"MZ\x00 program", kind).status_code == 422
     assert send(fresh, b"", kind).status_code == 422
@@ -169,5 +169,5 @@ def test_the_kind_of_a_file_that_is_sent_as_bytes_is_read_from_its_content(fresh
         *(min(SAVED.glob(f"*.{ending}")).read_bytes() for ending in ("xls", "ods")),
     )
     answers = [send(fresh, file, "application/octet-stream").json() for file in files]
-    assert [answer["media_type"] for answer in answers] == [*KINDS]
+    assert [answer["media_type"] for answer in answers] == [*FILE_KINDS]
     problem(send(fresh, b"PK\x03\x04\0", "application/octet-stream"), 415, "unsupported-media-type")

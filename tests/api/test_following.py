@@ -33,7 +33,7 @@ from ledger.public import version_of
 from ledger.questions.inspecting import proof
 from ledger.questions.inspecting.history import events
 from ledger.questions.inspecting.topic_schemas import topic_list, topic_schema
-from ledger.questions.organising.persons import Seer
+from ledger.questions.organising.persons import NameAccess
 from tests.api.office import ADJUSTED, CARD, FIRST, HEAD, HELD, LEAVES, LINES, UNIT
 from tests.api.test_serving import served
 from tests.given import SOMEBODY
@@ -243,7 +243,9 @@ def test_a_page_of_a_thousand_events_with_facts_takes_a_fixed_number_of_statemen
         cold, warm = Counter(), Counter()
         for counts in cold, warm:
             with counting(counts):
-                told = events(review.ledger, limit=1000, facts=True, to=Seer(all_councils=True))
+                told = events(
+                    review.ledger, limit=1000, facts=True, to=NameAccess(all_councils=True)
+                )
         assert cold["statements"] <= warm["statements"] + 5  # a check for each query of events
         return len(told.events), warm["statements"]
 

@@ -11,11 +11,11 @@ from anyio import to_thread
 
 from api import heavy_work
 from api.desk.forms.replanning import outdated_preview
-from api.heavy_work import FILES, PASSWORDS, WorkQueue, only_waiting, queue_of
+from api.heavy_work import FILES, PASSWORDS, WorkQueue, queue_of, waiting_thread
 from api.problems import NotServed
 from ledger.desk.drafts import uploads
 from ledger.importing.documents import inbox
-from ledger.importing.documents.table_papers import as_letter
+from ledger.importing.documents.table_papers import as_letter_attachment
 from ledger.tables.files.opening import open_sheets
 from tests.pages.conftest import application
 
@@ -25,7 +25,7 @@ HEAVY = {
     "routes.evidence": {"fetched"},
     "pages.scoring.results": {"results_as_workbook", "cluster_as_workbook"},
     "pages.inspecting.event_list": {"events_as_workbook", "events_as_csv"},
-    "pages.inspecting.proving": {"check"},
+    "pages.inspecting.evidence_bundles": {"check"},
     "desk.inspecting.case_reports": {
         "report_pdf",
         "report_docx",
@@ -51,7 +51,7 @@ def test_routes_that_make_or_read_files_or_hash_passwords_wait_for_a_turn_and_ac
     heavy = [f"api.{module}.{name}" for module, names in HEAVY.items() for name in names]
     assert [name for name in heavy if queues[name] is not FILES] == []
     assert queues["api.sign_in.passwords.sign_in"] is PASSWORDS
-    assert queues["api.sign_in.unsent.hold"] is heavy_work.LARGE_BODIES
+    assert queues["api.sign_in.unsent_form.hold"] is heavy_work.LARGE_BODIES
     acts = [name for name, queue in queues.items() if name.startswith("api.routes.acts.") and queue]
     assert acts == ["api.routes.acts.evidence-bundle.make"]
 
@@ -74,7 +74,7 @@ def test_a_request_that_waits_for_witnesses_leaves_its_thread_to_others():
     witnessed = threading.Event()
 
     def wait():
-        with only_waiting():
+        with waiting_thread():
             assert witnessed.wait(20)
 
     async def both():
@@ -119,7 +119,7 @@ def _reads_a_file(route):
         inbox.paragraphs,
         inbox.needs_confirming,
         outdated_preview,
-        as_letter,
+        as_letter_attachment,
     }
     while new := new - reached:
         reached |= new
@@ -144,9 +144,9 @@ def test_a_light_route_reads_a_word_file_only_in_its_turn(monkeypatch):
     route = SimpleNamespace(path="/light", handle=lambda *_: to_thread.run_sync(read))
 
     async def served():
-        await heavy_work.in_turn(route, {"method": "GET"}, None, None)
+        await heavy_work.serve_in_turn(route, {"method": "GET"}, None, None)
         async with FILES.turn(), FILES.turn():
             with pytest.raises(NotServed):
-                await heavy_work.in_turn(route, {"method": "GET"}, None, None)
+                await heavy_work.serve_in_turn(route, {"method": "GET"}, None, None)
 
     anyio.run(served)

@@ -19,15 +19,15 @@ from api.sign_in.identity import identity
 from api.sign_in.keys import (
     CACHE_SECONDS,
     KEPT_SECONDS,
+    MAX_KEY_SET_BYTES,
     NEW_KEY_SECONDS,
-    SET_BYTES,
     IssuerKeys,
-    KeysAway,
+    KeysUnavailable,
     fetch_in_time,
     key_set,
     keys_at,
 )
-from api.sign_in.tokens import TOKEN_BYTES, Issuer, Unauthenticated, proven
+from api.sign_in.tokens import TOKEN_BYTES, Issuer, Unauthenticated, verified_subject
 from ledger.settings import Settings
 from tests.api.office import AUDIENCE, CARD
 from tests.server import CLONE
@@ -48,12 +48,12 @@ class Fixed:
         told = [{**k.as_dict(private=False), "kid": k.thumbprint()} for k in keys]
         self.keys = KeySet.import_key_set({"keys": told})
 
-    def holding(self, kid):
+    def key_set_for(self, kid):
         return self.keys
 
 
 def subject_of(sent, issuers):
-    return proven(sent, issuers).subject
+    return verified_subject(sent, issuers).subject
 
 
 def issuer(*keys):
@@ -262,7 +262,7 @@ TAKEN = {
 @pytest.mark.parametrize("kind", ["JWT", "jwt", "application/jwt", None])
 @pytest.mark.parametrize("claims", TAKEN.values(), ids=TAKEN.keys())
 def test_an_access_token_of_the_general_type_is_taken_by_its_claims(kind, claims):
-    assert proven(token(header={"typ": kind}, **claims), [issuer(KEY)]) == (
+    assert verified_subject(token(header={"typ": kind}, **claims), [issuer(KEY)]) == (
         ISSUER,
         claims.get("sub", "p-01"),
     )
@@ -272,7 +272,7 @@ def test_an_access_token_of_the_general_type_is_taken_by_its_claims(kind, claims
     "subject", ["an@example.vn", "auth0|5f7c8ec7c33c6c004bbafe82", "_an", "-an", "Nguyễn Văn A"]
 )
 def test_whatever_a_subject_is_called_it_is_one(subject):
-    assert proven(token(sub=subject), [issuer(KEY)]) == (ISSUER, subject)
+    assert verified_subject(token(sub=subject), [issuer(KEY)]) == (ISSUER, subject)
 
 
 GENERAL = {"typ": "JWT"}
@@ -321,13 +321,16 @@ SAID = {
 )
 def test_a_refusal_says_which_check_failed(says, bad):
     with pytest.raises(Unauthenticated) as refused:
-        proven(bad, [issuer(KEY)])
+        verified_subject(bad, [issuer(KEY)])
     assert says in str(refused.value)
 
 
 def test_without_a_key_id_every_key_of_the_issuer_is_tried():
     for key in (KEY, OTHER):
-        assert proven(token(key, header={"kid": None}), [issuer(OTHER, KEY)]).subject == "p-01"
+        assert (
+            verified_subject(token(key, header={"kid": None}), [issuer(OTHER, KEY)]).subject
+            == "p-01"
+        )
 
 
 # Keys
@@ -357,49 +360,49 @@ def test_keys_are_kept_for_two_minutes():
     source = Source(KEY)
     keys = source.issuer_keys()
     for source.now in (0, 10, 119):
-        keys.holding(KEY.thumbprint())
+        keys.key_set_for(KEY.thumbprint())
     assert source.fetched == 1
     source.now = 120
-    keys.holding(KEY.thumbprint())
+    keys.key_set_for(KEY.thumbprint())
     assert source.fetched == 2
 
 
 def test_the_last_key_can_be_withdrawn_too():
     source = Source(KEY)
     keys = source.issuer_keys()
-    keys.holding(KEY.thumbprint())
+    keys.key_set_for(KEY.thumbprint())
     source.keys, source.now = [], CACHE_SECONDS
-    with pytest.raises(KeysAway):
-        keys.holding(KEY.thumbprint())
+    with pytest.raises(KeysUnavailable):
+        keys.key_set_for(KEY.thumbprint())
 
 
 def test_an_unknown_key_is_asked_for_at_most_once_a_minute():
     source = Source(KEY)
     keys = source.issuer_keys()
     for source.now in (0, 30, 61, 70, 121, 122):
-        keys.holding("la")
+        keys.key_set_for("la")
     assert source.fetched == 3
     source.keys.append(OTHER)
     source.now = 182
-    assert keys.holding(OTHER.thumbprint()).get_by_kid(OTHER.thumbprint())
+    assert keys.key_set_for(OTHER.thumbprint()).get_by_kid(OTHER.thumbprint())
 
 
 def test_a_key_that_is_new_is_looked_for_soon_after_any_fetch():
     source = Source(KEY)
     keys = source.issuer_keys()
-    keys.holding(None)
+    keys.key_set_for(None)
     source.keys.append(OTHER)
     source.now = NEW_KEY_SECONDS
-    assert keys.holding(OTHER.thumbprint()).get_by_kid(OTHER.thumbprint())
+    assert keys.key_set_for(OTHER.thumbprint()).get_by_kid(OTHER.thumbprint())
     for source.now in range(10, 65):
-        keys.holding(f"la-{source.now}")  # who writes key ids of his own
+        keys.key_set_for(f"la-{source.now}")  # who writes key ids of his own
     assert source.fetched == 2 + 55 // NEW_KEY_SECONDS
 
 
 def test_nobody_waits_for_a_second_fetch_that_takes_as_long_as_the_first():
     source = Source(KEY)
     keys = source.issuer_keys()
-    keys.holding(None)
+    keys.key_set_for(None)
     source.away, source.now = True, 10
 
     def slow():
@@ -408,23 +411,23 @@ def test_nobody_waits_for_a_second_fetch_that_takes_as_long_as_the_first():
 
     keys._fetch = slow
     for _ in range(3):
-        with pytest.raises(KeysAway):
-            keys.holding("la")
+        with pytest.raises(KeysUnavailable):
+            keys.key_set_for("la")
     assert source.fetched == 2
 
 
 def test_a_new_key_while_the_issuer_is_away_is_nobodys_fault():
     source = Source(KEY)
     keys = source.issuer_keys()
-    keys.holding(None)
+    keys.key_set_for(None)
     source.keys.append(OTHER)
     source.away, source.now = True, 10
-    with pytest.raises(KeysAway):
-        keys.holding(OTHER.thumbprint())
-    assert keys.holding(KEY.thumbprint())
+    with pytest.raises(KeysUnavailable):
+        keys.key_set_for(OTHER.thumbprint())
+    assert keys.key_set_for(KEY.thumbprint())
     assert keys.lagging() == "away"
     source.away, source.now = False, 10 + NEW_KEY_SECONDS
-    assert keys.holding(OTHER.thumbprint())
+    assert keys.key_set_for(OTHER.thumbprint())
     assert keys.lagging() is None
 
 
@@ -433,32 +436,32 @@ def test_without_keys_nobody_is_recognised_and_the_source_is_left_in_peace():
     source.away = True
     keys = source.issuer_keys()
     for source.now in (0, 1, 59):
-        with pytest.raises(KeysAway):
-            keys.holding(None)
+        with pytest.raises(KeysUnavailable):
+            keys.key_set_for(None)
     assert source.fetched == 1
     source.away, source.now = False, 60
-    assert keys.holding(None)
+    assert keys.key_set_for(None)
 
 
 def test_the_last_good_keys_stay_in_use_while_new_ones_cannot_be_had(caplog):
     source = Source(KEY)
     keys = source.issuer_keys()
-    keys.holding(None)
+    keys.key_set_for(None)
     source.away = True
     for source.now in (CACHE_SECONDS, CACHE_SECONDS + 1, KEPT_SECONDS - 1):
-        assert keys.holding(KEY.thumbprint()).get_by_kid(KEY.thumbprint())
+        assert keys.key_set_for(KEY.thumbprint()).get_by_kid(KEY.thumbprint())
     assert source.fetched == 3
     assert [r.levelname for r in caplog.records] == ["WARNING"] * 2
     source.now = KEPT_SECONDS
-    with pytest.raises(KeysAway) as refused:
-        keys.holding(KEY.thumbprint())
+    with pytest.raises(KeysUnavailable) as refused:
+        keys.key_set_for(KEY.thumbprint())
     assert isinstance(refused.value.__cause__, OSError)
 
 
 def test_nobody_whose_key_is_known_waits_for_another_fetch():
     source = Source(KEY)
     keys = source.issuer_keys()
-    keys.holding(None)
+    keys.key_set_for(None)
     begun, go_on = Event(), Event()
 
     def slow():
@@ -468,9 +471,9 @@ def test_nobody_whose_key_is_known_waits_for_another_fetch():
 
     keys._fetch, source.now = slow, CACHE_SECONDS
     with ThreadPoolExecutor(1) as pool:
-        other = pool.submit(keys.holding, KEY.thumbprint())
+        other = pool.submit(keys.key_set_for, KEY.thumbprint())
         assert begun.wait(10)
-        assert keys.holding(KEY.thumbprint())
+        assert keys.key_set_for(KEY.thumbprint())
         go_on.set()
         assert other.result(10)
 
@@ -497,8 +500,11 @@ NOT_UNDERSTOOD = {
 def test_a_key_that_is_not_understood_is_skipped_and_the_others_count(odd):
     content = json.dumps({"keys": [odd, jwk(KEY)]}).encode()
     keys = IssuerKeys(lambda: content, clock=lambda: 0.0)
-    assert [key.kid for key in keys.holding(None)] == [KEY.thumbprint()]
-    assert proven(token(), [Issuer(ISSUER, AUDIENCE, keys, clock=lambda: NOW)]).subject == "p-01"
+    assert [key.kid for key in keys.key_set_for(None)] == [KEY.thumbprint()]
+    assert (
+        verified_subject(token(), [Issuer(ISSUER, AUDIENCE, keys, clock=lambda: NOW)]).subject
+        == "p-01"
+    )
 
 
 def test_a_key_counts_whatever_else_its_issuer_writes_beside_it():
@@ -506,7 +512,7 @@ def test_a_key_counts_whatever_else_its_issuer_writes_beside_it():
     written = jwk(KEY, use="sig", key_ops=["odd"], x5c=7, **{"x5t#S256": None})
     content = json.dumps({"keys": [sealing, written]}).encode()
     keys = IssuerKeys(lambda: content, clock=lambda: 0.0)
-    assert [key.kid for key in keys.holding(None)] == [KEY.thumbprint()]
+    assert [key.kid for key in keys.key_set_for(None)] == [KEY.thumbprint()]
 
 
 @contextmanager
@@ -538,8 +544,8 @@ def answering(raw):
 def test_an_answer_that_is_cut_off_or_no_http_is_no_answer(raw):
     with answering(raw) as address:
         keys = IssuerKeys(lambda: fetch_in_time(address), clock=lambda: 0.0)
-        with pytest.raises(KeysAway):
-            keys.holding(None)
+        with pytest.raises(KeysUnavailable):
+            keys.key_set_for(None)
 
 
 def test_keys_are_not_taken_from_where_a_redirect_leads():
@@ -549,7 +555,7 @@ def test_keys_are_not_taken_from_where_a_redirect_leads():
 
 
 def test_a_set_that_is_too_large_is_refused():
-    large = b"HTTP/1.1 200 OK\r\n\r\n" + b" " * (SET_BYTES + 1)
+    large = b"HTTP/1.1 200 OK\r\n\r\n" + b" " * (MAX_KEY_SET_BYTES + 1)
     with answering(large) as address, pytest.raises(OSError, match="quá lớn"):
         fetch_in_time(address)
 
@@ -581,14 +587,14 @@ def test_a_set_that_drips_is_given_up_as_a_whole(monkeypatch):
     "content", [b"", b"[]", b"{}", b'{"keys": 1}', b'{"keys": [{"kty": "?"}]}']
 )
 def test_what_is_no_key_set_is_no_key_set(content):
-    with pytest.raises(KeysAway):
-        IssuerKeys(lambda: content, clock=lambda: 0.0).holding(None)
+    with pytest.raises(KeysUnavailable):
+        IssuerKeys(lambda: content, clock=lambda: 0.0).key_set_for(None)
 
 
 def test_keys_come_from_a_file_or_over_https_only(tmp_path):
     file = tmp_path / "jwks.json"
     file.write_text(json.dumps({"keys": [KEY.as_dict(private=False)]}))
-    assert keys_at(str(file)).holding(None).keys
+    assert keys_at(str(file)).key_set_for(None).keys
     for address in ("http://danh-tinh.example/jwks", "file:///etc/passwd", "ftp://x/y"):
         with pytest.raises(ValueError, match="https"):
             keys_at(address)

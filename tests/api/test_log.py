@@ -7,7 +7,7 @@ from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.proofs import verify_consistency
-from ledger.proofs.merkle.reading import bytes_of
+from ledger.proofs.merkle.strict_parsing import parse_base64
 from ledger.proofs.merkle.tiles import unpack_entries
 from ledger.proofs.merkle.tree import leaf_hash, leaf_hashes, root_of
 from ledger.proofs.signing.signatures import verify
@@ -87,7 +87,7 @@ def test_an_event_beyond_the_checkpoint_has_no_proof_yet_and_says_so(web, made):
 def test_the_tree_is_shown_to_have_grown_only(web, made):
     size = web.head - 1
     told = web.get(f"/v1/consistency?old=5&new={size}")
-    hashes = [bytes_of(line, "dòng") for line in told.text.splitlines()]
+    hashes = [parse_base64(line, "dòng") for line in told.text.splitlines()]
     roots = [root_of(leaf_hashes(made.entries[:n])) for n in (5, size)]
     verify_consistency(5, size, hashes, *roots)
     assert web.get(f"/v1/consistency?old=5&new={size + 1}").status_code == 422

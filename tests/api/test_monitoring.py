@@ -4,7 +4,7 @@ import logging
 from types import SimpleNamespace
 
 from api.incidents import Incidents, reporting_to
-from api.main import NEW_KEYS, _lagging
+from api.main import NEW_KEYS, _stale_key_incident
 
 SECRET = "bi-mat-cua-giam-sat"
 
@@ -41,8 +41,8 @@ def test_what_a_library_logs_is_written_once_and_filled_in(capsys):
 
 def test_keys_that_lag_are_told_until_newer_ones_are_there():
     people = SimpleNamespace(issuers=[SimpleNamespace(lagging=lambda: "trả lời 502")])
-    assert _lagging(people) == {
+    assert _stale_key_incident(people) == {
         NEW_KEYS: "không lấy được khóa mới, dùng tiếp bộ khóa cũ: trả lời 502"
     }
     people.issuers[0].lagging = lambda: None
-    assert _lagging(people) == {}
+    assert _stale_key_incident(people) == {}

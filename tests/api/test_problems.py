@@ -11,7 +11,7 @@ from psycopg.sql import SQL, Identifier
 from api import problems
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import CardStage
-from ledger.aggregates.scorecard.stages import LOCKED, act_towards
+from ledger.aggregates.scorecard.stages import LOCKED_STAGES, next_command_towards
 from ledger.kernel import refusals
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.api.test_acts import problem
@@ -23,7 +23,7 @@ def test_the_guide_lists_every_code_with_its_status():
     classes = [kind for kind in vars(refusals).values() if "code" in getattr(kind, "__dict__", ())]
     classes = [kind for kind in classes if issubclass(kind, Exception)]
     made = [
-        *(problems.of_answer(kind("")) for kind in classes),
+        *(problems.problem_of_refusal(kind("")) for kind in classes),
         *(problems.problem(status, "") for status in problems.KINDS),
         problems.problem(503, "", kind=problems.CLOCK),
     ]
@@ -41,7 +41,7 @@ def test_the_guide_lists_every_code_and_field_of_a_fault():
 
 
 def test_every_act_that_a_refusal_names_exists():
-    named = {act_towards(stage, LOCKED) for stage in CardStage} - {None}
+    named = {next_command_towards(stage, LOCKED_STAGES) for stage in CardStage} - {None}
     for file in (CLONE / "ledger").rglob("*.py"):
         named |= {*re.findall(r'first_act=[^,)"]*"([^"]+)"', file.read_text("utf-8"))}
     assert len(named) > 20

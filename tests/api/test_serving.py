@@ -17,13 +17,13 @@ import httpx2
 import psycopg
 import pytest
 
-from api.connections import AT_ONCE, Accepting
-from api.main import CannotServe, address_of, believed, demo_token, listening, serve
+from api.connections import MAX_ACCEPTED_AT_ONCE, Acceptor
+from api.main import CannotServe, address_of, believed, bind_listener, demo_token, serve
 from ledger.aggregates.season import RegulationAdopted, Season, SeasonOpened
 from ledger.aggregates.unit import Unit
 from ledger.journal.mapper import Mandate
 from ledger.kernel.events import Chronicle
-from ledger.operations.bootstrap import KeyUnusable, keyring, make_keys, refuse_lost
+from ledger.operations.bootstrap import KeyUnusable, keyring, make_keys, refuse_lost_keys
 from ledger.settings import Settings
 from tests.api.office import ADJUSTED, CARD, HEAD
 from tests.given import SOMEBODY
@@ -37,7 +37,7 @@ def served(app):
     """The application behind a server of its own, in a thread; its address."""
     import uvicorn  # noqa: PLC0415 — only what is served needs it
 
-    made = listening("127.0.0.1", 0)
+    made = bind_listener("127.0.0.1", 0)
     config = uvicorn.Config(app, log_level="error", access_log=False)
     server = uvicorn.Server(config)
     thread = threading.Thread(target=server.run, kwargs={"sockets": [made]})
@@ -97,7 +97,7 @@ def test_no_answer_waits_for_the_client_to_acknowledge_its_head():
             found.set_result(connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY))
             writer.close()
 
-        async with await asyncio.start_server(told, sock=(made := listening("127.0.0.1", 0))):
+        async with await asyncio.start_server(told, sock=(made := bind_listener("127.0.0.1", 0))):
             _, writer = await asyncio.open_connection(*made.getsockname())
             answer = await found
             writer.close()
@@ -159,7 +159,7 @@ def test_a_busy_port_is_an_error_that_names_it():
         taken.listen()
         port = taken.getsockname()[1]
         with pytest.raises(CannotServe, match=str(port)):
-            listening("127.0.0.1", port)
+            bind_listener("127.0.0.1", port)
 
 
 def settings(tmp_path, **given):
@@ -234,10 +234,10 @@ def test_with_its_own_database_the_ledger_needs_all_three_keys_elsewhere_the_app
     keys.file("app").write_text(KEY.text())  # the one that the ledger knows
     stand.journal.decide(Unit, "unit/PX02", rename, under=UNDER)
     keys.file("log").unlink()
-    refuse_lost(stand.owner, keys, elsewhere)
+    refuse_lost_keys(stand.owner, keys, elsewhere)
     for own in ({"database_url": None}, {"demo": True}):
         with pytest.raises(KeyUnusable, match=r"log\.key"):
-            refuse_lost(stand.owner, keys, elsewhere.model_copy(update=own))
+            refuse_lost_keys(stand.owner, keys, elsewhere.model_copy(update=own))
 
 
 def test_a_ledger_from_before_entries_is_not_served_until_they_begin(stand, tmp_path, capsys):
@@ -379,7 +379,7 @@ def test_processes_that_listen_together_share_the_connections_of_a_crowd():
                 if sum(map(len, shares)) == many:
                     everybody.set()
 
-        taking = [Accepting(s, partial(Taken, h), h) for s, h in zip(sockets, shares, strict=True)]
+        taking = [Acceptor(s, partial(Taken, h), h) for s, h in zip(sockets, shares, strict=True)]
         clients = [
             await asyncio.to_thread(socket.create_connection, sockets[0].getsockname())
             for _ in range(many)
@@ -388,13 +388,13 @@ def test_processes_that_listen_together_share_the_connections_of_a_crowd():
         for opened in (*taking, *clients):
             opened.close()
 
-    with listening("127.0.0.1", 0) as made, made.dup() as same:
+    with bind_listener("127.0.0.1", 0) as made, made.dup() as same:
         asyncio.run(crowd([made, same]))
     assert min(map(len, shares)) >= many / 3, [*map(len, shares)]
 
 
 def test_a_busy_process_takes_several_waiting_connections_in_each_turn_of_its_loop():
-    many, turn, taken_in = 1 + 3 * AT_ONCE, [0], []
+    many, turn, taken_in = 1 + 3 * MAX_ACCEPTED_AT_ONCE, [0], []
 
     class Taken(asyncio.Protocol):
         def connection_made(self, transport):
@@ -403,7 +403,7 @@ def test_a_busy_process_takes_several_waiting_connections_in_each_turn_of_its_lo
 
     async def busy(made):
         asyncio.get_running_loop().time = lambda: turn[0]  # each turn takes a second
-        taking = Accepting(made, Taken, ())
+        taking = Acceptor(made, Taken, ())
         clients = [socket.create_connection(made.getsockname()) for _ in range(many)]
         while len(taken_in) < many:
             turn[0] += 1
@@ -411,6 +411,6 @@ def test_a_busy_process_takes_several_waiting_connections_in_each_turn_of_its_lo
         for opened in (taking, *clients):
             opened.close()
 
-    with listening("127.0.0.1", 0) as made:
+    with bind_listener("127.0.0.1", 0) as made:
         asyncio.run(busy(made))
-    assert max(map(taken_in.count, taken_in)) == AT_ONCE
+    assert max(map(taken_in.count, taken_in)) == MAX_ACCEPTED_AT_ONCE

@@ -127,6 +127,17 @@ def test_a_paper_signed_over_a_week_after_its_day_is_a_signal_by_todays_certific
     assert "theo dấu thời gian" not in office.get("/seasons/2024/signals").text
 
 
+def test_a_late_signature_is_a_signal_though_the_first_citation_has_no_day(office):
+    scan = sign(paper(day=None), at=AT + 8 * DAY)
+    cite(office, scan, line="Quyết định số 12/QĐ-UBND")
+    documents = [{"printed": LINE, "file": keep(office, scan)}]
+    again = {**ADJUSTED, "seen": "385", "points": "380", "documents": documents}
+    office.done(office.post(f"{CARD}/adjustments", again, HEAD))
+    signals = office.get("/v1/seasons/2024/signals").json()["signals"]
+    (late,) = (one for one in signals if one["signal"] == "SIGNED_LATE")
+    assert "sau ngày đề 8 ngày" in late["says"]
+
+
 def test_the_signal_also_tells_of_a_paper_on_a_cluster_outside_the_season(office):
     document = {"printed": LINE, "file": keep(office, sign(at=AT + 8 * DAY))}
     renamed = {"name": "Mới", "from_day": "2024-12-05", "document": document, "on_behalf_of": "TT"}

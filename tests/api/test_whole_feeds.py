@@ -91,10 +91,10 @@ def test_every_feed_comes_whole(season, feed):
 @pytest.mark.parametrize("media_type", [CSV, LINES])
 @pytest.mark.rotates
 def test_a_file_takes_no_more_memory_the_longer_it_is(season, media_type, monkeypatch):
-    monkeypatch.setattr(feed_files, "IN_MEMORY", 100_000)
+    monkeypatch.setattr(feed_files, "MAX_BYTES_IN_MEMORY", 100_000)
     short, taken = written(season, media_type, seasons=range(2))
     long, taken_for_long = written(season, media_type, seasons=range(2, 8))
-    assert short > feed_files.IN_MEMORY
+    assert short > feed_files.MAX_BYTES_IN_MEMORY
     assert long > 2 * short
     assert taken_for_long < 1.2 * taken
 
@@ -113,7 +113,9 @@ def written(season, media_type, seasons):
     try:
         with whole_feed(season.ledger, "scores") as whole:
             form = feed_files.FeedFormat(media_type)
-            file = feed_files.kept_file(feed_files.text_of(form, whole.columns, whole.rows))
+            file = feed_files.spool_to_file(
+                feed_files.serialise_rows(form, whole.columns, whole.rows)
+            )
         file.file.close()
         return file.length, tracemalloc.get_traced_memory()[1]
     finally:
@@ -125,7 +127,7 @@ def test_a_fault_on_the_way_is_an_error_and_never_half_a_file(season, monkeypatc
         yield "season,unit\r\n"
         raise psycopg.OperationalError("the connection is gone")
 
-    monkeypatch.setattr("api.routes.feeds.text_of", broken)
+    monkeypatch.setattr("api.routes.feeds.serialise_rows", broken)
     problem(asked(season, "?format=csv"), 503, "unavailable")
 
 
@@ -145,6 +147,6 @@ def test_a_fault_on_the_way_is_an_error_and_never_half_a_file(season, monkeypatc
 )
 def test_no_cell_is_a_formula_and_a_number_stays_one(cell, shown):
     form = feed_files.FeedFormat(CSV)
-    text = "".join(feed_files.text_of(form, ("a", "b"), [{"a": cell, "b": 1}]))
+    text = "".join(feed_files.serialise_rows(form, ("a", "b"), [{"a": cell, "b": 1}]))
     rows = list(csv.reader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
     assert rows == [["a", "b"], [shown, "1"]]

@@ -11,7 +11,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.guard import MATTERS
 from ledger.acts.policy import TABLE
 from ledger.aggregates import KINDS
-from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 from ledger.kernel.events import TOPICS
 from tests.architecture.parsed import nodes_of, tree_of
 
@@ -29,7 +29,7 @@ def ids_in(nodes: list[ast.AST]) -> list[str]:
 
 def test_no_string_spells_the_id_of_a_stream():
     """The stand-alone verifier knows no aggregate, and has its own strings."""
-    verifier = single_file()
+    verifier = standalone_verifier_source()
     spelt = {
         f"{path.relative_to(ROOT)}: {text}"
         for path in SOURCES

@@ -13,10 +13,10 @@ def test_an_event_says_what_it_is_about_and_what_it_rests_on(kind):
     assert {*kind.identity, *kind.as_known} <= kind.model_fields.keys() - {*kind.erasable}
     for on in kind.rests_on:
         assert "{}" in on.why
-        assert not on.within or on.within.partition(".")[0] in kind.model_fields
+        assert not on.stream_field or on.stream_field.partition(".")[0] in kind.model_fields
         for earlier in (KINDS[topic] for topic in on.topics):
-            assert on.within or earlier.topic.split(".")[0] == kind.topic.split(".")[0]
-            for own, theirs in on.same or ():
+            assert on.stream_field or earlier.topic.split(".")[0] == kind.topic.split(".")[0]
+            for own, theirs in on.matching_fields or ():
                 assert own in kind.model_fields
                 assert theirs in earlier.model_fields
 

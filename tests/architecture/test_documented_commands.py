@@ -7,7 +7,7 @@ import pytest
 import typer
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.typed_fields import option_of
+from ledger.acts.cli_options import option_of
 from ledger.cli.program import program
 
 ROOT = Path(__file__).parents[2]

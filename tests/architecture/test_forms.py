@@ -3,10 +3,10 @@
 import pytest
 from pydantic import BaseModel
 
-from api.desk.forms.subjects import subject_of
+from api.desk.forms.act_menu import heading_of_act
 from ledger.acts.act import ACTIONS
 from ledger.desk.forms.fields import variants
-from ledger.kernel.fields import NEW_CODE, marks_of, names_something, plain, words_of
+from ledger.kernel.fields import NEW_CODE, bare_type, caption_of, marks_of, referenced_kinds
 from ledger.kernel.values import Code
 
 TYPED = {
@@ -21,8 +21,8 @@ def fields_within(model: type[BaseModel], within: str = ""):
     """Yield all fields of a body, with those of its records and of their variants."""
     for name, field in model.model_fields.items():
         yield f"{within}{name}", field
-        bare = plain(field.annotation)
-        item = plain(bare.__args__[0]) if getattr(bare, "__origin__", None) is tuple else bare
+        bare = bare_type(field.annotation)
+        item = bare_type(bare.__args__[0]) if getattr(bare, "__origin__", None) is tuple else bare
         for one in variants(field.annotation) or (item,):
             if isinstance(one, type) and issubclass(one, BaseModel):
                 yield from fields_within(one, f"{within}{name}.")
@@ -31,12 +31,12 @@ def fields_within(model: type[BaseModel], within: str = ""):
 @pytest.mark.parametrize("act", ACTIONS)
 def test_every_field_of_an_act_has_words_and_no_code_is_typed_that_could_be_chosen(act):
     for name, field in fields_within(ACTIONS[act].body):
-        assert words_of(field), f"{act} {name} has no words"
+        assert caption_of(field), f"{act} {name} has no words"
         if _CODE in marks_of(field, type(_CODE)) and name.removeprefix("tables.") not in TYPED:
             new = NEW_CODE in marks_of(field, type(NEW_CODE))
-            assert new or names_something(field), f"{act} {name}: nobody knows what it names"
+            assert new or referenced_kinds(field), f"{act} {name}: nobody knows what it names"
 
 
 @pytest.mark.parametrize("act", ACTIONS)
 def test_every_act_is_under_a_subject_where_officials_look_for_it(act):
-    assert subject_of(act), "add it in api/desk/forms/subjects.py"
+    assert heading_of_act(act), "add it in api/desk/forms/act_menu.py"

@@ -24,9 +24,9 @@ ALLOWED = {
     "ledger/operations/first_start/office_founding.py:found_office",
     # The log's upkeep
     "ledger/acts/administering/log.py:begin_log",
-    "ledger/acts/administering/log.py:begin_by_itself",
+    "ledger/acts/administering/log.py:begin_log_at_startup",
     "ledger/acts/administering/log.py:recover",
-    "ledger/operations/successor_log.py:succeed",
+    "ledger/operations/successor_log.py:begin_successor_log",
 }
 
 

@@ -12,7 +12,7 @@ from eventsourcing.application import Repository
 from eventsourcing.persistence import Subscription
 from eventsourcing.postgres import PostgresTrackingRecorder
 
-from api.connections import Connections, PatientProtocol, Waiting
+from api.connections import Connections, PatientProtocol, WaitStage
 from tests.architecture.parsed import tree_of
 
 ROOT = Path(__file__).parents[2]
@@ -74,13 +74,13 @@ def test_uvicorns_protocol_shows_what_a_connection_waits_for():
         connections, config = Connections(1, print), uvicorn.Config(app, log_config=None)
         protocol = PatientProtocol(config=config, server_state=connections, app_state={})
         protocol.connection_made(Open())
-        assert (connections.connections, protocol.stage()) == ({protocol}, Waiting.HEAD)
+        assert (connections.connections, protocol.stage()) == ({protocol}, WaitStage.HEAD)
         protocol.data_received(b"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\n")
-        assert protocol.stage() is Waiting.BODY
+        assert protocol.stage() is WaitStage.BODY
         protocol.data_received(b"x")
-        assert protocol.stage() is Waiting.WORK
+        assert protocol.stage() is WaitStage.WORK
         protocol.pause_writing()
-        assert protocol.stage() is Waiting.READER
+        assert protocol.stage() is WaitStage.READER
         for task in connections.tasks:
             task.cancel()
 

@@ -15,7 +15,7 @@ from ledger.aggregates.scorecard import figures as scorecard_figures
 from ledger.aggregates.year import Adoptable, ModelKind, OpinionOn, Period, Recipient
 from ledger.kernel.actors import Role
 from ledger.kernel.terms import Conflict
-from ledger.rulebook import complaints, eligibility, regulation, sessions
+from ledger.rulebook import complaints, eligibility, meeting_requirements, regulation
 from tests.architecture.parsed import tree_of
 
 ROOT = Path(__file__).parents[2]
@@ -57,8 +57,8 @@ CODES = {
         *get_args(Recipient),
         *get_args(Period),
     ),
-    "Delegates": get_args(sessions.Part),
-    "Agenda items": get_args(sessions.AgendaItem),
+    "Delegates": get_args(meeting_requirements.DelegateKind),
+    "Agenda items": get_args(meeting_requirements.AgendaItem),
 }
 
 

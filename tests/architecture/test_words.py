@@ -11,7 +11,7 @@ import ledger.acts  # noqa: F401 — makes every act and every topic known
 from ledger.acts.act import ACTIONS
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import TOPICS
-from ledger.kernel.fields import example_of, words_of
+from ledger.kernel.fields import caption_of, example_of
 from ledger.questions.supposing.scenario import Scenario
 from ledger.rulebook.assessments import AssessmentRequest
 
@@ -52,13 +52,13 @@ REQUESTS = {
 
 @pytest.mark.parametrize("models", [EVENTS, REQUESTS], ids=["events", "requests"])
 def test_every_field_has_a_label(models):
-    assert [name for name, field in fields_of(models) if words_of(field) is None] == []
+    assert [name for name, field in fields_of(models) if caption_of(field) is None] == []
 
 
 def test_every_field_of_a_request_says_how_it_is_filled_in_and_has_an_example():
     wanting = []
     for name, field in fields_of(REQUESTS):
-        words = words_of(field)
+        words = caption_of(field)
         if words is None or not words.hint or example_of(field) is None:
             wanting.append(name)
     assert wanting == []

@@ -26,7 +26,7 @@ from ledger.log.witness import Witness
 from ledger.operations.bootstrap import rebuild
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.policy import Policy
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.signing.entry import commitment_to
 from ledger.proofs.signing.keys import SigningKey
 from ledger.proofs.signing.promises import PromiseReader, Promises

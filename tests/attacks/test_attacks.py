@@ -18,7 +18,7 @@ from ledger.log.witness import Witness
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note, sign
 from ledger.proofs.merkle.policy import Policy
-from ledger.proofs.merkle.reading import NoteError
+from ledger.proofs.merkle.strict_parsing import NoteError
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.merkle.witnessing import AddCheckpoint
 from ledger.proofs.signing.entry import instant

@@ -3,8 +3,8 @@
 import re
 
 from ledger.cli.inspecting import awards, disputes, events, explaining, standings
-from ledger.cli.inspecting.wording import AnswerWords
-from ledger.kernel.chosen_language import speaking
+from ledger.cli.inspecting.wording import AnswerFormatter
+from ledger.kernel.chosen_language import using_language
 from ledger.ledger import Ledger
 
 _LETTER = re.compile("[À-ÖØ-öø-ưẠ-ỹ]")
@@ -13,7 +13,10 @@ _WORDED_BY_US = {"says", "verdict", "before", "after", "changes"}
 _LAYOUTS = {
     "AwardRegister": lambda words, answer: awards.register_lines(words, answer, whole=True),
     "DisputeTold": disputes._dispute_lines,
-    "Eligibility": lambda words, case: [*standings._eligibility_lines(words, case), *words.foot()],
+    "Eligibility": lambda words, case: [
+        *standings._eligibility_lines(words, case),
+        *words.footer_lines(),
+    ],
     "Explanation": lambda words, answer: explaining.explanation_lines(words, answer, None),
     "History": events.history_lines,
     "Standings": standings._standings_lines,
@@ -32,7 +35,7 @@ def _typed(value):
 
 def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
     """Return the lines with Vietnamese that nobody typed, and that is not announced as such."""
-    events = ledger.journal.chosen(range(1, ledger.journal.head()[0] + 1))
+    events = ledger.journal.events_at(range(1, ledger.journal.head()[0] + 1))
     typed = {text for r in events for text in _typed(r.facts.model_dump())}
     typed |= {r.source.printed for r in events if r.source}
     for rules in ledger.regulations.adoptable():
@@ -46,8 +49,8 @@ def vietnamese_in(answer: str, ledger: Ledger) -> list[str]:
 
 def in_english(ledger: Ledger, answer) -> str:
     """Return an answer as its command prints it with `--all`."""
-    words = AnswerWords(ledger, answer, answer.season, whole=True)
-    with speaking(english=True):
+    words = AnswerFormatter(ledger, answer, answer.season, whole=True)
+    with using_language(english=True):
         return "\n".join(_LAYOUTS[type(answer).__name__](words, answer))
 
 

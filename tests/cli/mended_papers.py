@@ -10,7 +10,7 @@ from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import CriterionAdjusted, ScoresAgreed
-from ledger.importing.documents import KINDS, proposals, ratings, reprimands
+from ledger.importing.documents import FILE_KINDS, proposals, ratings, reprimands
 from ledger.importing.documents.scores import reviews
 from ledger.importing.season_files import init, season_load
 from ledger.kernel.actors import Actor, Role
@@ -77,7 +77,7 @@ class Paper(NamedTuple):
     answers: dict[str, str] = {}  # noqa: RUF012
 
     def content(self, end="\n"):
-        called = {c.name: c.headings[0] for c in KINDS[self.act].columns} | self.headings
+        called = {c.name: c.headings[0] for c in FILE_KINDS[self.act].columns} | self.headings
         columns = [*self.rows[0]]
         lines = [[line, *[""] * (len(columns) - 1)] for line in self.head]
         lines += [[called[c] for c in columns], *([row[c] for c in columns] for row in self.rows)]
@@ -187,7 +187,7 @@ REVIEW = Paper(
 )  # fmt: skip
 RATINGS = Paper(
     "xep-loai.csv",
-    ratings.OF_UNITS,
+    ratings.UNIT_RATINGS_ACT,
     [
         "Quận ủy Mẫu", "XẾP LOẠI TỔ CHỨC ĐẢNG NĂM 2024", "Tính đến ngày 30/11/2024",
         "(Kèm theo Quyết định số 88-QĐ/QU ngày 16/12/2024)",

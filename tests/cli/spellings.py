@@ -4,7 +4,7 @@ import re
 from datetime import date
 from unicodedata import normalize
 
-from ledger.kernel.values import PRINTED_DAY, fold_marks
+from ledger.kernel.values import PRINTED_DAY, fold_accents
 from tests.cli.mended_papers import UNITS
 
 DAYS = [
@@ -24,7 +24,7 @@ _POINTS = [
 ]  # fmt: skip
 _CODES = {name: code for code, name in UNITS.items()}
 _NAMES = [
-    str, str.upper, str.lower, fold_marks, lambda name: normalize("NFD", name),
+    str, str.upper, str.lower, fold_accents, lambda name: normalize("NFD", name),
     lambda name: name.replace("UBND ", ""), lambda name: name.replace("UBND phường ", ""),
     lambda name: name.replace("UBND", "Ủy ban nhân dân"), lambda name: name.replace(" ", "  "),
     lambda name: re.sub(r"UBND phường Mẫu (\w+)", lambda found: _CODES[found[1]], name),

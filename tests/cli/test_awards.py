@@ -9,17 +9,18 @@ import pytest
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.year import DocumentAdopted
 from ledger.cli.inspecting import awards, feeds
-from ledger.cli.inspecting.wording import AnswerWords
+from ledger.cli.inspecting.wording import AnswerFormatter
 from ledger.exports.reporting.feed_requests import FeedRequest
 from ledger.kernel.values import DocumentRef
-from ledger.questions.awarding.award_register import AwardTold, QuotaTold, award_register
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_views import AwardTold, QuotaTold
 from ledger.rulebook.quota import TIES
 
 
 @pytest.fixture
 def words(reviewed):
     ledger = reviewed.stand.ledger
-    return AnswerWords(ledger, award_register(ledger, "2024"), "2024")
+    return AnswerFormatter(ledger, award_register(ledger, "2024"), "2024")
 
 
 def test_a_quota_says_how_many_and_by_how_many_too_many(words):

@@ -17,7 +17,7 @@ from ledger.acts.act_help import SAMPLE_CLERK
 from ledger.cli import inspecting
 from ledger.cli.language import INSPECTING
 from ledger.cli.program import program
-from ledger.demo.directory import FLAT_EXAMPLE
+from ledger.demo.season_files import FLAT_EXAMPLE
 from ledger.english import english
 from ledger.kernel.bilingual import english_of
 from tests.cli.english import vietnamese_lines

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
-from ledger.cli.inspecting.wording import AnswerWords, join_parts
-from ledger.kernel.chosen_language import speaking
+from ledger.cli.inspecting.wording import AnswerFormatter, join_parts
+from ledger.kernel.chosen_language import using_language
 from ledger.kernel.events import TOPICS
 from ledger.kernel.fields import values_in
 from ledger.questions.answer import reason_of
@@ -23,10 +23,10 @@ SAID_BY_THEIR_NAME = {
 @pytest.fixture
 def facts_in(reviewed):
     ledger = reviewed.stand.ledger
-    words = AnswerWords(ledger, events(ledger, limit=1), whole=True)
+    words = AnswerFormatter(ledger, events(ledger, limit=1), whole=True)
 
     def facts_in(event, *, english):
-        with speaking(english=english):
+        with using_language(english=english):
             return words.facts(event)
 
     return facts_in

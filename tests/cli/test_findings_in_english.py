@@ -10,7 +10,7 @@ import pytest
 
 from ledger.english import english
 from ledger.kernel.bilingual import english_of
-from ledger.questions.awarding import ground_conflicts, lowering, place_views
+from ledger.questions.awarding import downgrades, ground_conflicts, place_views
 from ledger.questions.inspecting import signatures
 from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
@@ -27,7 +27,7 @@ MODULES = [
 ]
 SOURCES = [
     *MODULES, awarding, ground_conflicts, council_size._faults, signatures.describe_mismatch,
-    lowering.lost_place, place_views.outside_places, OutOfDate, duty, *working_year.PARTS,
+    downgrades.downgrade_slot_fault, place_views.why_ranked_too_low, OutOfDate, duty, *working_year.PARTS,
 ]  # fmt: skip
 """Where the sentences of findings and the names of duties are made."""
 COMPOSED_CODE = re.compile("^PAPER_|^(BALLOT|COUNCIL)_(OTHER_SIZE|NO_QUORUM)$")
@@ -45,7 +45,9 @@ def without_english(node):
             for value in values:
                 yield from without_english(value)
         case ast.keyword("says", ast.JoinedStr() | ast.BinOp() | ast.Call(ast.Attribute())):
-            if ast.unparse(node.value) != "stretch.late.words()":  # `OutOfDate` has both languages
+            if (
+                ast.unparse(node.value) != "stretch.expiry.words()"
+            ):  # `OutOfDate` has both languages
                 yield ast.unparse(node)
         case ast.Constant(str(text)) if VIETNAMESE.search(text):
             yield text

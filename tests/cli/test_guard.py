@@ -14,7 +14,7 @@ from typer.main import get_command
 from ledger.aggregates.unit import Unit
 from ledger.cli.opening import reading_ledger
 from ledger.cli.program import program
-from ledger.log.running import Running
+from ledger.log.running import LogThread
 from ledger.log.serving import witness_app
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.signing.keys import SigningKey
@@ -196,7 +196,7 @@ def test_a_ledger_that_a_command_opened_to_read_records_nothing(written, thidua)
 
 def test_it_is_recorded_while_the_log_is_at_work(written, thidua):
     head = written.head()
-    with Running(written.logged.log(), every=0.01):
+    with LogThread(written.logged.log(), every=0.01):
         for _ in range(5):
             status, _, told = put(written, thidua)
             assert status == 0, told

@@ -34,7 +34,7 @@ def test_new_makes_what_is_missing_once_and_says_to_keep_it_elsewhere(thidua, tm
     )
     assert "sao lưu" in out
     code, out, _ = thidua("new")
-    assert (out.count("đã tạo"), Keyring(tmp_path / "keys").missing()) == (2, ())
+    assert (out.count("đã tạo"), Keyring(tmp_path / "keys").missing_roles()) == (2, ())
     before = (tmp_path / "keys" / "app.key").read_bytes()
     code, out, _ = thidua("new")
     assert (code, out) == (0, "không thiếu khóa nào; không có gì thay đổi\n")

@@ -11,7 +11,7 @@ import pytest
 
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CardStage, Scorecard
-from ledger.demo.directory import FLAT_EXAMPLE
+from ledger.demo.season_files import FLAT_EXAMPLE
 from ledger.kernel.events import standing
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility

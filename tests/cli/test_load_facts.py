@@ -8,8 +8,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CardStage, Scorecard
-from ledger.importing.flat_files.comparing import RowComparison
 from ledger.importing.flat_files.loading import IMPORTER, FlatLoad
+from ledger.importing.flat_files.row_comparison import RowComparison
 from ledger.kernel.events import standing
 from ledger.tables.answers import Answers
 from tests.cli.flat_years import december, loader, results
@@ -75,7 +75,7 @@ def test_a_reprimand_is_withdrawn_on_its_day_and_its_points_come_back(office, st
     rows += "ELM,II,380,2024-12-09,N2,Withdrawn,Công văn số 11/VP\n"
     office.load(reprimands=letters, adjustments=rows)
     (batch,) = stand.ledger.states(ReprimandBatch, "2024").values()
-    assert batch.still_named("1") == ("ASH",)
+    assert batch.remaining_units("1") == ("ASH",)
     assert [event.on for event in office.events("document-withdrawn")] == [december(8)]
     assert [office.total("ELM", day) for day in (5, 9)] == [920, 930]
     assert office.events("reprimand-reversed")

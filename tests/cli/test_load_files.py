@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 import xlsxwriter
 
-from ledger.demo.directory import write_example
+from ledger.demo.season_files import write_example
 from ledger.importing.flat_files.folder import LAYOUTS, read_folder
 from ledger.tables.answers import NOTHING_ANSWERED
 from tests.cli.flat_years import loader, results

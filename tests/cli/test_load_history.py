@@ -13,9 +13,10 @@ from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from tests.cli.flat_years import FACTS, RATINGS, Year, december, loader, results
 from tests.conftest import standing
+from tests.seeds import rotating
 
 BY_FILES = "--correct", "Mistyped", "--choose", "chon-theo-tep=co"
-SEEDS = [*range(3), *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(3, 8))]
+SEEDS = [0, *rotating(range(1, 8))]
 CHANGES = ("criterion-adjusted", "reprimand-applied", "reprimand-reversed", "determined")
 
 

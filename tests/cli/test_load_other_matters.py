@@ -38,4 +38,4 @@ def test_a_cut_that_names_a_deducted_reprimand_needs_an_answer(
     head = stand.journal.head()
     load(folder, "--year", "2024")
     assert stand.journal.head() == head
-    assert stand.ledger.state(Scorecard, "2024", "ELM").sum(Layer.AGREED)[0] == 690
+    assert stand.ledger.state(Scorecard, "2024", "ELM").total_and_missing(Layer.AGREED)[0] == 690

@@ -5,8 +5,8 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.acts.correcting.falling import falling
 from ledger.acts.correcting.in_place import entry_at
+from ledger.acts.correcting.void_cascade import find_void_cascade
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, ReprimandApplied
 from ledger.kernel.events import standing as valid
 from ledger.projections.entry_keys import entry_keys
@@ -117,7 +117,7 @@ def answers(stand):
             described([event]),
             totals_without(stand, event),
             described(entry_at(ledger, event.position, whole=True)),
-            described(falling(ledger, event.position, "ACT").declared),
+            described(find_void_cascade(ledger, event.position, "ACT").events_to_void),
         )
         for event in row_events(stand)
     ]
@@ -152,6 +152,7 @@ def story(new_ledger, folder, seed, *, at_once):
         return first, answers(stand), results(stand, year.totals)
 
 
+@pytest.mark.rotates
 @pytest.mark.parametrize("seed", range(2))
 def test_one_load_and_a_load_for_each_row_give_equal_answers(new_ledger, tmp_path, seed):
     at_once = story(new_ledger, tmp_path / "at once", seed, at_once=True)

@@ -37,7 +37,7 @@ def test_a_full_disk_is_told_though_it_could_not_be_written_down(status, monkeyp
 
 def test_events_that_wait_for_minutes_are_told(status, tmp_path):
     promised = Promises(tmp_path / "promises")
-    promised.ready()
+    promised.ensure_writable()
     promised.promise([(n, b"l" * 32) for n in range(1, 27)])
     assert promised.wait(26, 10)
     promised.close()

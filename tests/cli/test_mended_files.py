@@ -12,7 +12,7 @@ import pytest
 
 from bench.calls import counting
 from ledger.desk.drafts import shared
-from ledger.importing.documents import KINDS, proposals
+from ledger.importing.documents import FILE_KINDS, proposals
 from ledger.importing.documents.scores import self_scores, verifications
 from ledger.importing.documents.whole_file import WholeFile
 from ledger.kernel import patterns
@@ -131,7 +131,7 @@ def by_page(request, _stand, paper):
     return shown
 
 
-@pytest.mark.rotates(parts=17)
+@pytest.mark.rotates(parts=37)
 @pytest.mark.parametrize("way", [by_command, by_page])
 @pytest.mark.parametrize("when", ["before-awards", "after-awards"])
 @pytest.mark.parametrize(("right", "wrong"), [pytest.param(*m, id=name) for name, *m in mistakes()])
@@ -172,7 +172,7 @@ def test_a_file_in_any_other_spelling_is_the_same_file(stand):
 def test_every_form_of_a_day_that_a_cell_may_have_is_among_the_spellings():
     days = [written(form, date(2024, 5, 21)) for form, _ in DAYS]
     forms = [one for one in vars(cells).values() if isinstance(one, patterns.Pattern)]
-    dated = [form for form in forms if "{1,2}" in form.pattern and form is not cells._OF]
+    dated = [form for form in forms if "{1,2}" in form.pattern and form is not cells._POINTS_OUT_OF]
     dated = [form for form in dated if form is not cells._SCIENTIFIC]
     assert {cells.NUMERIC_DAY, cells._NO_YEAR} <= {*dated}
     assert [form for form in dated if not any(map(form.fullmatch, days))] == []
@@ -180,12 +180,16 @@ def test_every_form_of_a_day_that_a_cell_may_have_is_among_the_spellings():
 
 
 def test_every_column_of_a_reader_with_a_plan_has_its_mistake():
-    tried = {(KINDS[p.act].holds, name) for p in (*PAPERS, MARKED_RATINGS) for name in p.rows[0]}
+    tried = {
+        (FILE_KINDS[p.act].content_label, name)
+        for p in (*PAPERS, MARKED_RATINGS)
+        for name in p.rows[0]
+    }
     # Of a self-score only the figures are compared: see test_self_scores_again.py.
     # Nor more of a verification, and of a proposal only its awards: see test_corrected_papers.py.
-    own = self_scores.ONE, self_scores.MANY, verifications.ACT, proposals.ACT
-    planned = (kind for kind in KINDS.values() if kind.is_planned and kind.act not in own)
-    assert {(kind.holds, c.name) for kind in planned for c in kind.columns} <= tried
+    own = self_scores.UNIT_ACT, self_scores.CLUSTER_ACT, verifications.ACT, proposals.ACT
+    planned = (kind for kind in FILE_KINDS.values() if kind.is_planned and kind.act not in own)
+    assert {(kind.content_label, c.name) for kind in planned for c in kind.columns} <= tried
 
 
 def test_every_field_that_a_heading_fills_has_its_mistake(stand):
@@ -193,7 +197,9 @@ def test_every_field_that_a_heading_fills_has_its_mistake(stand):
     for paper in PAPERS:
         file = WholeFile(paper.name, paper.content())
         file.record(stand.ledger, CLERK)
-        filled = {n for n in file.stated if n.partition(".")[0] in file.action.body.model_fields}
+        filled = {
+            n for n in file.heading_fields if n.partition(".")[0] in file.action.body.model_fields
+        }
         assert filled - follows <= paper.wrong_head.keys(), paper.name
 
 

@@ -95,4 +95,4 @@ def test_a_ledger_is_backed_up_and_goes_on_without_its_keys(
 @pytest.mark.parametrize(("typed", "agrees"), [("yes", True), ("No", False), ("có", True)])
 def test_the_dialogue_of_a_restore_takes_answers_in_both_languages(monkeypatch, typed, agrees):
     monkeypatch.setattr("sys.stdin", StringIO(f"maybe\n{typed}\n"))
-    assert restore_dialogue._agrees("Continue?") is agrees
+    assert restore_dialogue._ask_yes_no("Continue?") is agrees

@@ -89,7 +89,15 @@ def test_papers_that_are_sent_again_are_not_recorded_again(run, stand, tmp_path)
 @pytest.mark.parametrize("words", [("record", *AS), ("check",)], ids=lambda words: words[0])
 def test_a_file_that_spends_its_budget_is_refused_by_name(run, stand, tmp_path, monkeypatch, words):
     file = changed(tmp_path, PAPERS[0], "Chậm giải quyết hồ sơ", "a " * 60_000)
-    before = stored(stand)
+    before, run_with_limits = stored(stand), patterns._run_with_limits
+
+    def time_long_texts(method, text, *arguments):
+        """With so small an allowance, a pause of the process would count against a short text."""
+        if len(text) < 60_000:
+            return method(*arguments)
+        return run_with_limits(method, text, *arguments)
+
+    monkeypatch.setattr(patterns, "_run_with_limits", time_long_texts)
     monkeypatch.setattr(patterns, "ALLOWANCE_PER_CALL", 0.002)
     monkeypatch.setattr(patterns, "ALLOWANCE_PER_CHARACTER", 0)
     monkeypatch.setattr(patterns, "BUDGET_SECONDS", 0)
@@ -127,7 +135,11 @@ def test_the_minutes_of_a_clusters_only_meeting_agree_its_scores(run, stand, tmp
 
     def totals():
         card = stand.ledger.state(Scorecard, "2024", "CUC")
-        return card.stage, card.sum(Layer.REVIEW)[0], card.sum(Layer.AGREED)[0]
+        return (
+            card.stage,
+            card.total_and_missing(Layer.REVIEW)[0],
+            card.total_and_missing(Layer.AGREED)[0],
+        )
 
     asked = "record", minutes, *AS, "--all"
     unlocked = "--dry-run", "--choose", "chon-san-bang=tong-ket", "--choose", "anyway=co"
@@ -200,7 +212,7 @@ def minutes_noting(run, tmp_path, note):
 
 
 def costs(stand):
-    return [p.cost for p in reprimands(stand.ledger, "2024").papers if p.state == "APPLIED"]
+    return [p.cost_text for p in reprimands(stand.ledger, "2024").papers if p.state == "APPLIED"]
 
 
 def test_a_notes_papers_are_shown_and_applied_with_their_amounts(run, stand, tmp_path):

@@ -3,7 +3,7 @@
 import json
 from hashlib import sha256
 
-from api.pages.inspecting.facts import rows
+from api.pages.inspecting.event_fields import fact_rows
 from ledger.rulebook.regulation import regulation
 from tests.regulations.ward import WARD
 
@@ -48,7 +48,7 @@ def test_a_program_issues_a_regulation_and_no_list_or_page_repeats_its_text(web)
     assert listed.json()["regulations"][-1]["digest"] == sha256(body["text"].encode()).hexdigest()
     for answer in (listed, web.get("/v1/events")):
         assert (answer.status_code, "[[clauses]]" in answer.text) == (200, False), answer.url
-    on_its_page = str(rows(web.ledger.journal.at(position).facts))
+    on_its_page = str(fact_rows(web.ledger.journal.at(position).facts))
     assert ("Quyết định số 5" in on_its_page, "[[clauses]]" in on_its_page) == (True, False)
     shipped = web.get("/v1/regulations/ha-dong-2024/file").content
     assert sha256(shipped).hexdigest() == regulation().digest

@@ -13,7 +13,7 @@ from openpyxl import Workbook
 from bench.calls import counting
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.importing.documents.whole_file import WholeFile
-from ledger.kernel.json_input import LIST_ENTRIES
+from ledger.kernel.json_input import MAX_LIST_ENTRIES
 from ledger.kernel.refusals import Invalid
 from ledger.questions.scoring.standings import standings
 from tests.cli.issued import AS
@@ -311,7 +311,7 @@ def calls_of(stand, file):
     return counts["calls"]
 
 
-@pytest.mark.parametrize("rows", [400, pytest.param(LIST_ENTRIES, marks=pytest.mark.resting)])
+@pytest.mark.parametrize("rows", [400, pytest.param(MAX_LIST_ENTRIES, marks=pytest.mark.resting)])
 def test_ten_times_the_rows_take_at_most_twelve_times_the_calls(postgres, founded, rows):
     def calls(count):
         with standing(postgres, founded) as stand:
@@ -322,7 +322,7 @@ def test_ten_times_the_rows_take_at_most_twelve_times_the_calls(postgres, founde
 
 
 def test_a_list_that_is_too_long_is_refused_before_its_rows_are_read(stand):
-    file = long_list(LIST_ENTRIES + 1)
+    file = long_list(MAX_LIST_ENTRIES + 1)
     with pytest.raises(Invalid, match="chỉ ghi được 2000; hãy chia nhỏ tệp"):
         file.record(stand.ledger, CLERK)
     assert not file.plan.added

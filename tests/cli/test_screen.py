@@ -9,7 +9,7 @@ import pytest
 
 from ledger.audit.verification import Discrepancy, Request, VerificationResult
 from ledger.cli import screen, verifying
-from ledger.kernel.system_errors import given_back
+from ledger.kernel.system_errors import chown_advice
 
 
 @pytest.fixture
@@ -66,7 +66,7 @@ def test_signals_prints_the_same_list_to_a_terminal_and_a_pipe(thidua, reviewed,
 
 def test_rows_beyond_the_screen_are_counted(terminal, capsys):
     terminal()
-    screen.show(["Kết luận"], ["dòng"] * 100, noun="việc", abridged=False)
+    screen.print_short_answer(["Kết luận"], ["dòng"] * 100, noun="việc", abridged=False)
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) == 23
     assert lines[-3:] == [
@@ -87,7 +87,7 @@ def test_many_faults_of_one_check_hide_none_of_another(terminal, capsys):
     faults = [Discrepancy("leaf", f"sự kiện {n}", "đã đổi") for n in range(50)]
     signed = f"sổ đã bị lùi\nso\n30\n\n— so {'A' * 92}\n"
     result = VerificationResult(50, [*faults, Discrepancy("fork", "điểm kiểm", signed)])
-    screen.say_lines(verifying._lines(Request(conninfo="", apps=()), result, show_all=False))
+    screen.say_lines(verifying._report_lines(Request(conninfo="", apps=()), result, show_all=False))
     printed = capsys.readouterr().out
     assert printed.startswith(f"· fork: điểm kiểm: {signed}")
     assert printed.count("· leaf: ") == 2
@@ -123,7 +123,7 @@ def test_the_command_after_a_copy_runs_though_its_path_has_spaces(
 
 def test_the_advice_to_give_a_directory_back_quotes_it(tmp_path):
     data = tmp_path / "so thi dua"
-    advice = given_back(PermissionError(errno.EACCES, "", data / "keys"), data)
+    advice = chown_advice(PermissionError(errno.EACCES, "", data / "keys"), data)
     assert shlex.split(advice)[-1] == str(data)
 
 

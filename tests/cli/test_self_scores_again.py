@@ -75,7 +75,7 @@ def test_the_command_asks_and_a_typo_is_corrected_for_good(stand, record):
 
 def reviewed(stand):
     cards = (stand.ledger.state(Scorecard, "2024", unit) for unit in ("DAO", "CUC"))
-    return [card.sum(Layer.COUNCIL)[0] for card in cards]
+    return [card.total_and_missing(Layer.COUNCIL)[0] for card in cards]
 
 
 def test_a_corrected_self_score_leaves_the_points_of_the_clusters_table(stand, record):

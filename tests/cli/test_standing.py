@@ -15,8 +15,8 @@ import pytest
 from ledger.log.beginning import first_policy, witness_file
 from ledger.log.signer import RemoteSigner
 from ledger.log.view import LogView
-from ledger.log.web import below, send_request
-from ledger.proofs.merkle.note import Note, open_note, signed_with
+from ledger.log.web import join_url, send_request
+from ledger.proofs.merkle.note import Note, is_signed_with, open_note
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.witnessing import checkpoint_path, read_signatures
 from ledger.proofs.signing.keys import Keyring, SigningKey
@@ -89,16 +89,16 @@ def test_another_office_runs_a_witness_with_one_command(tmp_path, logs):
         vkey = lines.get(timeout=60).removeprefix("Nhân chứng ")
         at = address(lines)
         (line,) = read_signatures(
-            send_request(below(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body
+            send_request(join_url(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body
         )
         accepts = Policy.parse(f"log {LOG.vkey}\nwitness w {vkey}\nquorum w\n")
         assert accepts.open(TREE.note(200).with_signatures(line), verify).checkpoint.size == 200
     with started(tmp_path / "w", "witness", "--logs", logs) as lines:
         assert lines.get(timeout=60) == f"Nhân chứng {vkey}"
         at = address(lines)
-        kept = Note.parse(send_request(below(at, checkpoint_path(ORIGIN))).body)
+        kept = Note.parse(send_request(join_url(at, checkpoint_path(ORIGIN))).body)
         assert open_note(kept, accepts.witnesses.values(), verify)
-        assert send_request(below(at, "add-checkpoint"), TREE.to_cosign(0, 300)).body == b"200\n"
+        assert send_request(join_url(at, "add-checkpoint"), TREE.to_cosign(0, 300)).body == b"200\n"
     assert (tmp_path / "w" / "keys" / "witness.key").stat().st_mode & 0o777 == 0o600
 
 
@@ -108,7 +108,7 @@ def test_a_witness_serves_the_other_logs_where_one_has_a_key_of_another_kind(tmp
         said = [lines.get(timeout=60) for _ in range(2)]
         at = address(lines)
         assert read_signatures(
-            send_request(below(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body
+            send_request(join_url(at, "add-checkpoint"), TREE.to_cosign(0, 200)).body
         )
     assert ["ML-DSA-44" in line for line in said] == [True, True]
     logs.write_text(f"{ML_DSA}\n")
@@ -146,7 +146,7 @@ def test_the_signer_runs_by_itself_and_begins_only_when_told(tmp_path):
     with started(tmp_path, "signer", **given, **secret) as lines:
         remote = RemoteSigner(address(lines), "bí mật")
         line = remote.sign(TREE.to_sign(0, 200))
-        assert signed_with(TREE.note(200).text, line, LOG.verifier, verify)
+        assert is_signed_with(TREE.note(200).text, line, LOG.verifier, verify)
     assert answered(tmp_path, "signer", "--new", **given)[0] == 2
     (tmp_path / "log" / "signer" / "signed.json").unlink()
     (tmp_path / "checkpoint").write_bytes(TREE.note(200).bytes())
@@ -260,4 +260,4 @@ def test_every_role_on_a_machine_of_its_own(stand, tmp_path, logs):
             view = LogView(data / "log", verify)
             until(lambda: view.size() == head)
         assert [w.name for w in view.witnesses(view.published())] == ["0", "1"]
-        assert not view.state(head).alone
+        assert not view.state(head).has_only_local_witnesses

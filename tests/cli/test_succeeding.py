@@ -2,15 +2,17 @@
 
 import re
 import shutil
+from contextlib import closing
 
 import pytest
 
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.kernel.actors import Role
 from ledger.log.alarm import Alarm
-from ledger.log.restored import Restored, mark
+from ledger.log.restored import RestoreMark, write_restore_mark
 from ledger.log.serving import signer_app, witness_app
 from ledger.log.signer import Signer
+from ledger.log.succession import promise_file_of
 from ledger.log.witness import Witness
 from ledger.operations import successor_log
 from ledger.operations.bootstrap import (
@@ -21,6 +23,7 @@ from ledger.operations.bootstrap import (
     own_signer,
     rebuild,
 )
+from ledger.proofs.signing.promises import Promises
 from ledger.questions.inspecting.proof import log_state_view
 from ledger.settings import Settings
 from tests.api.office import FIRST
@@ -140,7 +143,9 @@ def test_a_witness_that_tells_only_its_size_contradicts_no_copy(office, thidua):
     with served(submission_only(logged.witness())) as address:
         witnessed_at(logged, f"{address}/w1")
         logged.round()
-        mark(logged.directory, Restored(LOG.name, head, b"r" * 32, "2026-01-02T03:04:05+00:00"))
+        write_restore_mark(
+            logged.directory, RestoreMark(LOG.name, head, b"r" * 32, "2026-01-02T03:04:05+00:00")
+        )
         status, said, complained = thidua(office, *SUCCEED)
     assert (status, complained) == (0, ""), complained
     assert f"{LOG.name}/tiep.{head}." in said
@@ -163,7 +168,7 @@ def test_a_crash_after_the_act_is_recorded_is_made_good_by_the_next_start(
         raise Killed
 
     with monkeypatch.context() as patched:
-        patched.setattr(successor_log, "take_place", killed)
+        patched.setattr(successor_log, "activate_prepared", killed)
         with pytest.raises(Killed):
             thidua(office, *SUCCEED)
     assert office.head() == office.before + 1
@@ -205,6 +210,36 @@ def test_it_may_happen_again_on_the_log_that_follows(office, thidua):
     assert said.count("nối tiếp nhật ký") == 2
 
 
+@pytest.mark.parametrize(
+    ("restores", "last_shared"), [((3,), 3), ((3, 2), 2)], ids=["two restores", "a third, lower"]
+)
+def test_a_successor_logs_promises_hold_up_to_the_lowest_later_restore(
+    office, thidua, restores, last_shared
+):
+    restore(office, office.before)
+    assert thidua(office, *SUCCEED)[0] == 0
+    promise_file = promise_file_of(log_directory(Settings()))
+    for _ in range(3):
+        assert put(office, thidua)[0] == 0
+    run_log(office)
+    for kept_events in restores:
+        restore(office, office.before + kept_events)
+        assert thidua(office, *SUCCEED)[0] == 0
+        run_log(office)
+
+    def verify_with_broken_promise(position):
+        with closing(Promises(promise_file)) as promises:
+            promises.ensure_writable()
+            promises.promise([(position, b"x" * 32)])
+        return thidua(office, "verify")
+
+    status, report, _ = verify_with_broken_promise(office.before + last_shared + 1)
+    assert status == 0, report
+    status, report, _ = verify_with_broken_promise(office.before + last_shared)
+    assert status != 0, report
+    assert report.count("không phải mục đã hứa") == 1, report
+
+
 def test_the_same_backup_restored_twice_gets_another_name_each_time(office, thidua):
     restore(office, office.before)
     assert thidua(office, *SUCCEED)[0] == 0
@@ -230,7 +265,7 @@ def test_two_copies_that_both_go_on_clash_at_a_witness(office, thidua, tmp_path,
     names = {published_key(Settings())}
     witness = tmp_path / "theirs.sqlite"
     Witness.begin(witness)
-    known = Witness(witness, WITNESS, [LOG.named(*names).verifier], logged.clock)
+    known = Witness(witness, WITNESS, [LOG.derived_for(*names).verifier], logged.clock)
     with served(witness_app(known)) as address:
         _asked_at(address)
         run_log(office)

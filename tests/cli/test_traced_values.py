@@ -8,7 +8,7 @@ from hashlib import sha256
 import pytest
 from pydantic import BaseModel
 
-from ledger.importing.documents.understanding import ISSUED
+from ledger.importing.documents.table_import import OTHER_ISSUER_ACTS
 from ledger.questions.organising.directory import names_now
 from ledger.rulebook.regulation import AWARDS, PARTY_LEVELS
 from tests.cli.issued import finish, paper
@@ -134,7 +134,7 @@ def untraced(event, text, answers, receipt, names):
     """Yield the fields and values of an event that come from nowhere."""
     claims, derived = (part.split() for part in FIELDS[event.topic])
     values = {name: vars(event).get(name) for name in ENVELOPE.split()} | dict(event.facts)
-    if "sent_on" in event.facts.stand_ins:
+    if "sent_on" in event.facts.placeholder_fields:
         assert values.pop("on") == event.facts.sent_on  # the same day, under the same mark
     values["season"] = re.search(r"/(\d{4})/|$", event.stream)[1]
     yield from (
@@ -144,7 +144,7 @@ def untraced(event, text, answers, receipt, names):
     own = re.search(r"phường Mẫu \w+|$", names.get(re.split("[/-]", event.stream)[-1], ""))[0]
     rows = text.splitlines()
     cells = [r for r in rows if own in r or not re.search(r"phường Mẫu \w+,[^,]", r)]
-    for field in values.keys() - {*derived, *event.facts.stand_ins}:
+    for field in values.keys() - {*derived, *event.facts.placeholder_fields}:
         for name, value in leaves(field, values[field]):
             is_read = is_in(cells, name, value, names)
             is_read &= name != "on_behalf_of" or rows[0].startswith(names[value])
@@ -161,7 +161,11 @@ def untraced(event, text, answers, receipt, names):
 @pytest.mark.parametrize("way", ["command", "page"])
 @pytest.mark.parametrize(
     ("text", "answers"),
-    [pytest.param(*file, id=f"{act}-{n}") for act in ISSUED for n, file in enumerate(FILES[act])],
+    [
+        pytest.param(*file, id=f"{act}-{n}")
+        for act in OTHER_ISSUER_ACTS
+        for n, file in enumerate(FILES[act])
+    ],
 )
 def test_every_recorded_value_is_traced(district, text, answers, way):
     file = district.file(text)

@@ -10,8 +10,8 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.act_help import SAMPLE_CLERK, SAMPLE_EXAMPLES, example_of, help_of, list_of_acts
-from ledger.acts.typed_fields import typed_request
-from ledger.demo.directory import FLAT_EXAMPLE
+from ledger.acts.cli_options import parse_command_line
+from ledger.demo.season_files import FLAT_EXAMPLE
 from ledger.kernel.bilingual import prefer_english
 from ledger.kernel.json_input import parse_strictly
 from ledger.kernel.refusals import Invalid
@@ -25,7 +25,7 @@ RAISE = (
 
 def request(line):
     name, *words = shlex.split(line)
-    typed = typed_request(ACTIONS[name], words, [])
+    typed = parse_command_line(ACTIONS[name], words, [])
     return typed.path, json.loads(typed.body)
 
 
@@ -59,7 +59,7 @@ def test_the_help_of_an_act_is_english_and_its_example_is_well_formed(name):
     assert vietnamese_lines(re.sub("«[^»]*»", "", page)) == []  # hints quote what to type
     for example in (example_of(action), prefer_english(example_of(action))):
         words = shlex.split(example.partition(" --attach ")[0].partition(" --as ")[0])[3:]
-        typed = typed_request(action, words, [])
+        typed = parse_command_line(action, words, [])
         action.parse_path(typed.path)
         parse_strictly(action.body, typed.body)
 

@@ -11,7 +11,7 @@ from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.reprimand import ReprimandBatchForwarded
 from ledger.aggregates.scorecard import ScoresAgreed
 from ledger.desk.correcting.wrong_entry import REASON
-from ledger.importing.documents.minutes.attendance import roll_in
+from ledger.importing.documents.minutes.attendance import read_attendance
 from ledger.kernel.events import standing
 from ledger.questions.working_year.calendar import calendar
 from tests.cli import issued
@@ -96,7 +96,7 @@ def confirm(clerk):
     ],
 )
 def test_attendance_is_read_as_offices_write_it(says, absent, count, chair, is_unclear):
-    assert roll_in([says], WARDS) == ({*absent.split()}, count, chair, is_unclear)
+    assert read_attendance([says], WARDS) == ({*absent.split()}, count, chair, is_unclear)
 
 
 @pytest.mark.parametrize(
@@ -111,7 +111,7 @@ def test_attendance_is_read_as_offices_write_it(says, absent, count, chair, is_u
     ],
 )
 def test_attendance_in_other_words_is_asked(says):
-    roll = roll_in(says.split("\n"), WARDS)
+    roll = read_attendance(says.split("\n"), WARDS)
     assert (roll.absent, roll.is_unclear) == (set(), True)
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from ledger import cli
 from ledger.importing.season_files.files import read_files
-from ledger.kernel.system_errors import why
+from ledger.kernel.system_errors import os_error_reason
 
 ENGLISH = (
     "Usage", "Options", "Commands", "Arguments", "Show this", "required", "default", "Invalid",
@@ -95,5 +95,5 @@ def test_a_file_of_a_season_that_cannot_be_read_is_told_in_vietnamese(tmp_path, 
 
     monkeypatch.setattr("pathlib.Path.open", spoiled)
     told = [str(fault) for fault in read_files(tmp_path).faults]
-    assert any(why(OSError(errno.EIO, "")) in fault for fault in told)
+    assert any(os_error_reason(OSError(errno.EIO, "")) in fault for fault in told)
     assert not any("Input/output" in fault for fault in told)

@@ -79,8 +79,10 @@ def test_a_file_that_does_not_read_is_named(thidua, logged, tmp_path, option):
 
 
 def test_a_process_that_is_killed_decides_nothing(thidua, logged, monkeypatch):
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
-    monkeypatch.setattr(streams.Pass, "work", lambda *_: os.kill(os.getpid(), signal.SIGKILL))
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
+    monkeypatch.setattr(
+        streams.VerificationPass, "work", lambda *_: os.kill(os.getpid(), signal.SIGKILL)
+    )
     status, printed, told = thidua(logged, "verify")
     assert (status, printed) == (2, "")
     assert told.startswith("không kiểm tra được: một tiến trình kiểm tra dừng giữa chừng")
@@ -99,7 +101,7 @@ def test_a_disk_without_room_decides_nothing(thidua, logged, monkeypatch):
 def test_a_table_that_is_gone_decides_nothing(thidua, logged, monkeypatch):
     as_superuser(logged.stand, "drop table ledger.stream_keys cascade")
     assert thidua(logged, "verify")[0] == 2
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
     status, printed, told = thidua(logged, "verify")
     assert (status, printed) == (2, "")
     assert told.startswith("không kiểm tra được: ")

@@ -11,18 +11,18 @@ from fastapi import FastAPI
 from starlette.testclient import TestClient
 
 from ledger.acts.act import ACTIONS
-from ledger.demo.persons import ADMIN, OF_OFFICES, OF_UNITS, Person
-from ledger.demo.places import ALL, STORY
+from ledger.demo.persons import ADMIN, OFFICE_PERSONS, UNIT_PERSONS, Person
+from ledger.demo.places import ALL_CLUSTERS, STORY_CLUSTER
 from ledger.kernel.fields import example_of
 from ledger.questions.organising.directory import directory
 from tests.desk.test_fields import typed
 from tests.pages.conftest import HTML
 from tests.pages.reading import Node, Read
 
-_BLOCK = next(cluster for cluster in ALL if cluster.kind == "KHOI")
-_PLAIN_MEMBER = next(p for p in OF_UNITS.values() if len(p.acting_as) == 1)
+_BLOCK = next(cluster for cluster in ALL_CLUSTERS if cluster.kind == "KHOI")
+_PLAIN_MEMBER = next(p for p in UNIT_PERSONS.values() if len(p.acting_as) == 1)
 READERS = (
-    *OF_OFFICES, OF_UNITS[STORY.head], OF_UNITS[STORY.deputy], OF_UNITS[_BLOCK.head],
+    *OFFICE_PERSONS, UNIT_PERSONS[STORY_CLUSTER.head], UNIT_PERSONS[STORY_CLUSTER.deputy], UNIT_PERSONS[_BLOCK.head],
     _PLAIN_MEMBER, ADMIN,
 )  # fmt: skip
 """Somebody in each role, and a head of each kind of cluster."""

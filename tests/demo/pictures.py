@@ -10,7 +10,7 @@ import pytest
 from PIL import Image
 
 from api.pages.starting.guide import CHAPTERS
-from ledger.demo.places import RUNNING
+from ledger.demo.places import RUNNING_SEASON
 from ledger.demo.running_end import SESSION
 from tests.demo.stopping import season_until
 from tests.demo.whole import demo_application, whole_demo
@@ -26,7 +26,7 @@ SCENES = {
     "standing-body": (None, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", ".top"),
     "alone": (13, "p-noi-vu", "/desk/PNV:STANDING_BODY/work", "#awaited"),
     "council": (
-        None, "p-hoi-dong", f"/seasons/{RUNNING}/disputes/YK-02/hearing?meeting={SESSION}", ".context",
+        None, "p-hoi-dong", f"/seasons/{RUNNING_SEASON}/disputes/YK-02/hearing?meeting={SESSION}", ".context",
     ),
     "inspector": (None, "p-giam-sat", "/seasons/2024/units/PA/scorecard", ".top"),
 }  # fmt: skip

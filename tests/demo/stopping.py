@@ -53,7 +53,7 @@ def told_until(postgres: str, empty: str, day: date) -> str:
             seeder = DemoSeeder(owners)
             seeder.ledger = owners.at_given_times(seeder.time)
             for on in sorted(on for on in STEPS if earlier[-1] <= on < day):
-                seeder.day(on)
+                seeder.begin_day(on)
                 for step in STEPS[on]:
                     step(seeder)
 

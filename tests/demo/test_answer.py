@@ -7,7 +7,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger import public
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.printing import render_pdf
@@ -62,8 +62,10 @@ def test_a_search_and_two_clicks_give_the_answer_and_its_paper(open_page):
 
 @pytest.mark.parametrize("unit", ["PM01", "PM02", "PM10", "PA", "TH07"])
 def test_the_statement_is_one_sheet(ledger, unit):
-    drawing = Drawing(ledger, "2024", lambda _: OfficeSettings())
-    pdf = render_pdf(drawing.paper(WantedPaper(PaperKind.RESULT_STATEMENT, unit)), drawing.at)
+    drawing = DocumentBuilder(ledger, "2024", lambda _: OfficeSettings())
+    pdf = render_pdf(
+        drawing.paper(PaperRequest(PaperKind.RESULT_STATEMENT, unit)), drawing.recorded_at
+    )
     assert len(re.findall(rb"/Type\s*/Page\b", pdf)) == 1
 
 
@@ -116,7 +118,7 @@ def test_a_feed_has_only_the_codes_that_it_declares(ledger, feed):
     with read_whole(ledger, FeedRequest(feed)) as fed:
         rows = [*fed.rows]
     assert rows or feed == "complaints"  # the demo has none
-    for column in (column for column in SERVED[feed].declared if column.codes):
+    for column in (column for column in SERVED[feed].column_definitions if column.codes):
         held = {row[column.name] for row in rows} - {None}
         codes = {code for cell in held for code in cell.split("; ")} if column.several else held
         assert codes <= column.codes.keys(), column.name
@@ -143,7 +145,7 @@ def test_a_tie_for_a_higher_award_does_not_raise_the_points_needed(ledger):
 def test_a_report_begins_with_the_answer_and_lists_only_what_changed_the_total(ledger):
     case = cases.open_case(ledger, "p-thanh-tra", title="Đơn của phường", season="2024")
     pinning.pin(
-        ledger, case, "p-thanh-tra", pinning.ToPin("FIGURE", "PM01", ledger.journal.head()[0])
+        ledger, case, "p-thanh-tra", pinning.PinTarget("FIGURE", "PM01", ledger.journal.head()[0])
     )
     file = case_file(ledger, case, "p-thanh-tra")
     assert len(file.matters[0].events) == 2

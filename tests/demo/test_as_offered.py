@@ -7,7 +7,7 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from ledger.questions.organising.directory import people
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 from tests.cli.conftest import thidua
 from tests.cli.readme import readme_commands
 from tests.demo.as_offered import OfferError, Official, forms_in, rendered
@@ -24,7 +24,7 @@ def turned_down(app, seen: set, part: int = 0, parts: int = 1) -> dict[str, str]
     """Follow each kind of task once in each role and season; return what did not work."""
     ledger, failed, hearings = app.state.ledger, {}, {}
     for person in people(ledger):
-        roles = at_work(ledger, person.person, ledger.today()).roles
+        roles = work_context(ledger, person.person, ledger.today()).roles
         if (worn := frozenset((role.role, role.cluster) for role in roles)) in seen:
             continue
         seen.add(worn)

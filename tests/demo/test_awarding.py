@@ -60,7 +60,7 @@ def test_the_board_leads_through_files_standards_and_publication_of_a_cluster(op
     page.fill("#first_day", "27/12/2024")
     page.fill("#last_day", "10/01/2025")
     record(page)
-    found = [award.procedure.of("CITY_MERIT") for award in awards(ledger, "PA", "PC")]
+    found = [award.procedure.steps_for("CITY_MERIT") for award in awards(ledger, "PA", "PC")]
     assert [steps.file.state for steps in found] == ["COMPLETE", "INCOMPLETE"]
     assert all(steps.standards[0] and steps.published for steps in found)
 
@@ -105,7 +105,7 @@ def test_one_paper_proposes_and_one_decides_and_twice_is_once(open_page, ledger)
     assert "CS01" in waiting
     assert "PD" not in waiting  # nominated, but it may get no award
     assert "PE" not in waiting  # nominated for more than it was granted
-    assert awards(ledger, "PE")[0].granted("LOCAL_MERIT")
+    assert awards(ledger, "PE")[0].is_granted("LOCAL_MERIT")
 
 
 def test_what_is_wrong_is_told_with_the_unit_and_nothing_is_lost(open_page):

@@ -6,7 +6,7 @@ import pytest
 
 from ledger.kernel.actors import Actor, Role
 from ledger.questions.scoring.awaited_scores import cards_in, stages_in
-from ledger.questions.working_year.board import ACTS, board
+from ledger.questions.working_year.board import COMMAND_FOR_DUTY, board
 from ledger.questions.working_year.calendar import calendar, clusters_of
 from tests.demo.test_seeding import demo  # noqa: F401 — the fixture
 from tests.questions.calendars import calendars
@@ -83,7 +83,11 @@ def test_every_duty_of_the_year_has_the_act_that_meets_it(demo):  # noqa: F811
         for calendar in calendars(demo.ledger, "2024", valid_on=DECEMBER)
         for duty in calendar.duties
     }
-    assert {n for n in names if n not in ACTS and n.partition("_")[0] not in ACTS} == set()
+    assert {
+        n
+        for n in names
+        if n not in COMMAND_FOR_DUTY and n.partition("_")[0] not in COMMAND_FOR_DUTY
+    } == set()
 
 
 @pytest.mark.parametrize("on", [DECEMBER, None])

@@ -15,12 +15,12 @@ from starlette.testclient import TestClient
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
-from ledger.demo.persons import INSPECTOR, INSPECTORATE, lead
-from ledger.demo.places import RUNNING, UNIT_NAMES
+from ledger.demo.persons import INSPECTOR, INSPECTORATE, as_leader
+from ledger.demo.places import RUNNING_SEASON, UNIT_NAMES
 from ledger.inspection.case_files.cases import open_case
-from ledger.inspection.case_files.pinning import ToPin, pin
+from ledger.inspection.case_files.notes_and_closings import close_signal, write_note
+from ledger.inspection.case_files.pinning import PinTarget, pin
 from ledger.inspection.case_files.reading import case_file
-from ledger.inspection.case_files.remarks import close_signal, write_note
 from ledger.inspection.case_reports.sections import COMPUTED
 from ledger.inspection.signals.query import signals
 from tests.audit.evidence.published import Log
@@ -43,23 +43,25 @@ def ledger(postgres, template):
 @pytest.fixture(scope="module")
 def case(ledger):
     """Every signal of the season, a total, a line and a meeting; the Head was asked and answered."""
-    case = open_case(ledger, ME, title=TITLE, season=RUNNING, scope="Việc rà soát của Khối trưởng")
+    case = open_case(
+        ledger, ME, title=TITLE, season=RUNNING_SEASON, scope="Việc rà soát của Khối trưởng"
+    )
     now = ledger.journal.head()[0]
     matters = {
-        signal.key: pin(ledger, case, ME, ToPin("SIGNAL", signal.key, now))
-        for signal in signals(ledger, RUNNING).signals
+        signal.key: pin(ledger, case, ME, PinTarget("SIGNAL", signal.key, now))
+        for signal in signals(ledger, RUNNING_SEASON).signals
     }
-    (held,) = ledger.journal.history(f"meeting/{RUNNING}/KHOI-02-TRU-BI")
+    (held,) = ledger.journal.history(f"meeting/{RUNNING_SEASON}/KHOI-02-TRU-BI")
     for what in (("FIGURE", "PB-04"), ("FIGURE", "PB-12/I.6"), ("EVENT", str(held.position))):
-        pin(ledger, case, ME, ToPin(*what, now))
+        pin(ledger, case, ME, PinTarget(*what, now))
 
     def record(act, by, **body):
-        place = {"season": RUNNING, "unit": "PB-12"}
+        place = {"season": RUNNING_SEASON, "unit": "PB-12"}
         return put(ledger, act, place, ACTIONS[act].body(**body), by=by).position
 
     own = matters["OWN_UNIT~PB-12"]
     asked = record("inquiry.ask", INSPECTOR.actor(), question=QUESTION)
-    record("inquiry.answer", lead("PB-12"), inquiry=asked, answer=ANSWER)
+    record("inquiry.answer", as_leader("PB-12"), inquiry=asked, answer=ANSWER)
     link_question(ledger, case, ME, own, asked)
     close_signal(ledger, case, ME, own, outcome="UPHELD", reason=CLOSED)
     for note in (CHOSEN, PRIVATE):
@@ -85,7 +87,7 @@ def report(answer):
 def test_the_running_season_has_strong_signals_to_find(ledger):
     strong = {
         (s.signal, *sorted(s.units))
-        for s in signals(ledger, RUNNING).signals
+        for s in signals(ledger, RUNNING_SEASON).signals
         if s.strength == "STRONG"
     }
     assert strong >= {
@@ -104,7 +106,9 @@ def test_the_report_tells_each_matter_without_codes_and_has_only_the_chosen_note
     ):  # fmt: skip
         assert said in text, said
     assert PRIVATE not in text
-    codes = "|".join([*UNIT_NAMES, RUNNING, case, r"KHOI-\d+|CUM-\d+|[A-Z]+_[A-Z]+|p-[a-z]+"])
+    codes = "|".join(
+        [*UNIT_NAMES, RUNNING_SEASON, case, r"KHOI-\d+|CUM-\d+|[A-Z]+_[A-Z]+|p-[a-z]+"]
+    )
     assert re.findall(rf"\b(?:{codes})\b", text) == []
     printed = mine.get(f"/cases/{case}/report.pdf")
     assert (printed.content[:5], printed.headers["cache-control"]) == (b"%PDF-", "no-store")
@@ -119,8 +123,8 @@ def test_nobody_else_gets_anything_of_it(ledger, case, person):
 
 
 def test_an_event_that_no_bundle_of_the_season_can_show_is_named(ledger):
-    other = open_case(ledger, ME, title="Việc giao vai trò", season=RUNNING)
-    pin(ledger, other, ME, ToPin("EVENT", "5", ledger.journal.head()[0]))
+    other = open_case(ledger, ME, title="Việc giao vai trò", season=RUNNING_SEASON)
+    pin(ledger, other, ME, PinTarget("EVENT", "5", ledger.journal.head()[0]))
     page = client(ledger).get(f"/cases/{other}/report")
     assert "Không gói nào chứng minh sự kiện số 5" in page.text
 

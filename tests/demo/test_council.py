@@ -6,7 +6,7 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.aggregates.meeting import MeetingKind
-from ledger.demo.persons import CLERK, lead, member
+from ledger.demo.persons import CLERK, as_leader, as_member
 from ledger.demo.steps import DemoSeeder, paper
 from tests.demo.stopping import season_until
 from tests.pages.axe import violations
@@ -25,14 +25,14 @@ def ledger(postgres, template):
     """The season up to the council's session; another unit now disagrees about the same criterion."""
     with season_until(postgres, template, SESSION) as known:
         seeder = DemoSeeder(known)
-        seeder.day(SESSION)
+        seeder.begin_day(SESSION)
         seeder.put(
             "meeting.hold", "2024/HD-2312", CLERK.actor(), kind=MeetingKind.COUNCIL, chair="UBNDQ",
             members=("UBNDQ", "PNV", "VP", "TTQ", "TCKH"), present=("UBNDQ", "PNV", "VP", "TTQ"),
             absent_in_writing=("TCKH",),
         )  # fmt: skip
         seeder.put(
-            "dispute.raise", "2024/CUM-06", member("PB"), code="YK-02", kind="SCORE", unit="PB",
+            "dispute.raise", "2024/CUM-06", as_member("PB"), code="YK-02", kind="SCORE", unit="PB",
             criterion="I.3", claimed="74.5", reason="Số liệu kiểm tra chưa cập nhật",
             documents=(paper("Báo cáo mẫu số 31/BC-UBND ngày 20/12/2024"),),
         )  # fmt: skip
@@ -281,15 +281,17 @@ def test_a_disagreement_about_something_else_than_points_is_decided_by_its_outco
     ledger, secretary
 ):
     seeder = DemoSeeder(ledger)
-    seeder.day(SESSION)
+    seeder.begin_day(SESSION)
     for code, question, fields in (
         ("YK-03", "UBND phường Mẫu D có đủ điều kiện", {"kind": "ELIGIBILITY", "unit": "PD"}),
         ("YK-04", "Hiểu tiêu chí I.3 thế nào?", {"kind": "CRITERION", "criterion": "I.3"}),
         ("YK-05", "Xếp hạng thế nào?", {"kind": "RANKING"}),
     ):
         of = {"code": code, "reason": "Nêu lại", **fields}
-        seeder.put("dispute.raise", "2024/CUM-06", member("PD"), **of)
-        seeder.put("dispute.escalate", f"2024/{code}", lead("PC"), reason="Chưa thống nhất được")
+        seeder.put("dispute.raise", "2024/CUM-06", as_member("PD"), **of)
+        seeder.put(
+            "dispute.escalate", f"2024/{code}", as_leader("PC"), reason="Chưa thống nhất được"
+        )
         page = secretary.read(f"{LIST}/{code}/hearing")
         assert question in page.main.one("h1").text
         names = {r.attributes.get("name") for r in page.main.all("input")}

@@ -5,8 +5,8 @@ from decimal import Decimal
 
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.demo import persons, seed_state, write
-from ledger.demo.figures import self_scored
-from ledger.demo.places import ALL, CLUSTERS, STORY
+from ledger.demo.invented_scores import invent_self_scores
+from ledger.demo.places import ALL_CLUSTERS, CLUSTERS, STORY_CLUSTER
 from ledger.importing.season_files import init, season_load
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor, Role
@@ -30,29 +30,29 @@ def test_january_differs_by_the_self_scores_only(tmp_path):
 
 
 def test_it_has_five_clusters_of_twelve_units_and_the_storys_seven():
-    assert [len(cluster.members) for cluster in ALL] == [12, 12, 12, 12, 12, 7]
-    assert all(33 <= len(cluster.leaves) <= 35 for cluster in ALL)
-    codes = [member.code for cluster in ALL for member in cluster.members]
+    assert [len(cluster.members) for cluster in ALL_CLUSTERS] == [12, 12, 12, 12, 12, 7]
+    assert all(33 <= len(cluster.leaves) <= 35 for cluster in ALL_CLUSTERS)
+    codes = [member.code for cluster in ALL_CLUSTERS for member in cluster.members]
     assert len(set(codes)) == len(codes) == 67
 
 
 def test_every_units_lines_add_up_to_its_total_and_stay_in_range():
-    for cluster in ALL:
+    for cluster in ALL_CLUSTERS:
         for member in cluster.members:
             if member.points == 0:
                 continue
-            lines = self_scored(cluster, member)
+            lines = invent_self_scores(cluster, member)
             assert sum(lines.values()) == member.points
             assert all(0 <= lines[leaf.code] <= Decimal(leaf.max) for leaf in cluster.leaves)
 
 
 def test_unit_a_gives_itself_full_points_where_the_story_lowers_it():
-    lines = self_scored(STORY, STORY.members[0], keep=("I.3", "II.4"))
+    lines = invent_self_scores(STORY_CLUSTER, STORY_CLUSTER.members[0], keep=("I.3", "II.4"))
     assert (lines["I.3"], lines["II.4"], sum(lines.values())) == (75, 20, Decimal("947.50"))
 
 
 def test_persons_are_opaque_and_each_says_what_it_may_act_as():
-    everybody = (persons.ADMIN, *persons.OF_OFFICES, *persons.OF_UNITS.values())
+    everybody = (persons.ADMIN, *persons.OFFICE_PERSONS, *persons.UNIT_PERSONS.values())
     ids = [person.id for person in everybody]
     assert len(set(ids)) == len(ids)
     for person in everybody:

@@ -8,8 +8,8 @@ import typst
 
 from ledger import public
 from ledger.aggregates.meeting import Meeting
-from ledger.demo.places import RUNNING
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.demo.places import RUNNING_SEASON
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.inspection.signals.query import signals
@@ -43,7 +43,7 @@ def address(ledger):
 
 @pytest.fixture
 def put(ledger):
-    def recorded(act, by, code=None, season=RUNNING, path=None, /, **body):
+    def recorded(act, by, code=None, season=RUNNING_SEASON, path=None, /, **body):
         by = (f"p-{by.lower()}", by, "MEMBER") if isinstance(by, str) else by
         where = {"season": season, **(path or ({"dispute": code} if code else {}))}
         return accepted(ledger, Put(act, where, body, by, None))
@@ -51,26 +51,24 @@ def put(ledger):
     return recorded
 
 
-def disagree(put, by, season=RUNNING, **about):
+def disagree(put, by, season=RUNNING_SEASON, **about):
     given = {"kind": "SCORE", "unit": by, "reason": "Đã có báo cáo của Trạm y tế", **about}
     return put(
         "dispute.raise", by, None, season, {"cluster": "CUM-06"}, **{"code": "YK-09", **given}
     )
 
 
-def sheet(code, season=RUNNING):
+def sheet(code, season=RUNNING_SEASON):
     return f"/seasons/{season}/disputes/{code}/hearing"
 
 
 def shown(page, path):
-    page.set_default_timeout(5000)
     page.goto(path)
     return " ".join(page.inner_text("main").split())
 
 
 def record(page):
     """Send the form to its check, and record it; return the words of check page and receipt."""
-    page.set_default_timeout(5000)
     page.locator("button[value=check]:not(.unseen):visible").first.click()
     checked = " ".join(page.locator(OWN_WORDS).all_inner_texts())
     if page.is_visible("[name=_sure]"):
@@ -82,14 +80,14 @@ def record(page):
 
 def sit(ledger, put):
     """Hold a session today: yesterday's cannot have heard what is raised now."""
-    members = [*ledger.state(Meeting, RUNNING, "HD-01").members]
+    members = [*ledger.state(Meeting, RUNNING_SEASON, "HD-01").members]
     came = {"chair": members[0], "members": members, "present": members}
-    put("meeting.hold", CLERK, None, RUNNING, {"meeting": "HD-02"}, kind="COUNCIL", **came)
+    put("meeting.hold", CLERK, None, RUNNING_SEASON, {"meeting": "HD-02"}, kind="COUNCIL", **came)
 
 
-def on_paper(ledger, code, season=RUNNING):
-    drawing = Drawing(ledger, season, lambda _: OfficeSettings())
-    return repr(drawing.paper(WantedPaper(PaperKind.HEARING_PAPER, code)).parts)
+def on_paper(ledger, code, season=RUNNING_SEASON):
+    drawing = DocumentBuilder(ledger, season, lambda _: OfficeSettings())
+    return repr(drawing.paper(PaperRequest(PaperKind.HEARING_PAPER, code)).parts)
 
 
 def test_the_flag_hangs_on_one_claim_while_another_is_pending(ledger, put, open_page):
@@ -111,7 +109,7 @@ def test_the_flag_hangs_on_one_claim_while_another_is_pending(ledger, put, open_
 
 def test_a_second_round_shows_the_first_decision_and_what_reopened_it(ledger, put, open_page):
     put("dispute.decide", COUNCIL, "YK-02", **DECISION)
-    first = hearing_file(ledger, RUNNING, "YK-02")
+    first = hearing_file(ledger, RUNNING_SEASON, "YK-02")
     reason, pdf = "Nay có xác nhận của Sở", typst.compile("Xác nhận".encode())
     unit = open_page(person="p-pa")
     unit.goto(sheet("YK-02"))
@@ -132,7 +130,7 @@ def test_a_second_round_shows_the_first_decision_and_what_reopened_it(ledger, pu
     for path in (sheet("YK-02"), f"{sheet('YK-02')}-file"):
         page.goto(path)
         assert page.locator(f"a[href*='{digest}']").count(), path
-    files = [hearing_file(ledger, RUNNING, "YK-02", n) for n in (1, 2)]
+    files = [hearing_file(ledger, RUNNING_SEASON, "YK-02", n) for n in (1, 2)]
     assert [one.reproduced for one in files] == [True, True]
     assert digest in files[1].file.model_dump_json()
     assert (files[0].sha256, files[0].file.all_rounds) == (first.sha256, None)
@@ -146,7 +144,7 @@ def test_the_agreed_figure_is_on_the_card_with_the_settlement(ledger, open_page)
     page.fill("[name=points]", "63,25")
     for text in record(page):
         assert "63,25" in text
-    lines = public.scorecard(ledger, RUNNING, "PD").lines
+    lines = public.scorecard(ledger, RUNNING_SEASON, "PD").lines
     assert [str(line.review) for line in lines if line.criterion == "I.6"] == ["63.25"]
 
 
@@ -215,7 +213,7 @@ def test_a_unit_withdraws_and_the_council_sends_back(ledger, open_page):
 @pytest.mark.parametrize(("opinion", "hangs"), [("FOR", True), ("ASIDE", False)])
 def test_a_member_whose_unit_is_a_party_is_pointed_out(ledger, open_page, opinion, hangs):
     clerk = open_page(person="p-noi-vu")
-    clerk.goto(f"/seasons/{RUNNING}/disputes")
+    clerk.goto(f"/seasons/{RUNNING_SEASON}/disputes")
     clerk.click("text=Điểm danh phiên họp mới")
     clerk.select_option("[name='seats.6.unit']", "PA")
     record(clerk)
@@ -229,7 +227,9 @@ def test_a_member_whose_unit_is_a_party_is_pointed_out(ledger, open_page, opinio
     checked, _ = record(page)
     assert ("Đặng Văn Mẫu công tác tại" in checked) is hangs
     assert "chưa đủ ý kiến" not in checked
-    found = [one for one in signals(ledger, RUNNING).signals if one.signal == "INTERESTED_VOTE"]
+    found = [
+        one for one in signals(ledger, RUNNING_SEASON).signals if one.signal == "INTERESTED_VOTE"
+    ]
     assert [one.units for one in found] == [("PA",)] * hangs
 
 

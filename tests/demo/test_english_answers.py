@@ -4,7 +4,7 @@ from contextlib import suppress
 
 import pytest
 
-from ledger.demo.places import RUNNING
+from ledger.demo.places import RUNNING_SEASON
 from ledger.kernel.refusals import Unknown
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibility
@@ -24,7 +24,7 @@ def ledger(postgres, template):
         yield known
 
 
-@pytest.mark.parametrize(("season", "code"), [("2024", "YK-01"), (RUNNING, "YK-02")])
+@pytest.mark.parametrize(("season", "code"), [("2024", "YK-01"), (RUNNING_SEASON, "YK-02")])
 def test_only_what_was_typed_is_vietnamese(ledger, season, code):
     answers = [award_register(ledger, season), dispute(ledger, season, code)]
     for cluster in {quota.cluster for quota in answers[0].structure} & {"CUM-01", "CUM-06"}:
@@ -43,7 +43,7 @@ def test_an_open_tie_a_broken_rule_and_a_provisional_verdict_are_told(ledger):
     register = award_register(ledger, "2024")
     faults = sum(len(award.faults) for award in register.awards)
     assert in_english(ledger, register).count("    Against the rules: ") == faults > 0
-    running = in_english(ledger, eligibility(ledger, RUNNING, "PA"))
+    running = in_english(ledger, eligibility(ledger, RUNNING_SEASON, "PA"))
     assert "(provisional: the points are not final yet)" in running
     assert "an example, not a real document" in running
 

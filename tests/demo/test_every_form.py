@@ -4,8 +4,8 @@ import pytest
 from starlette.testclient import TestClient
 
 from ledger.accounts import sessions
-from ledger.acts.scope import named_by_stream
-from ledger.demo.persons import ADMIN, CLERK, OF_OFFICES, OF_UNITS
+from ledger.acts.scope import scope_codes_of_stream
+from ledger.demo.persons import ADMIN, CLERK, OFFICE_PERSONS, UNIT_PERSONS
 from ledger.kernel.events import standing
 from tests.demo.whole import demo_application, whole_demo
 from tests.desk.mistakes import resent
@@ -23,7 +23,7 @@ def test_no_list_of_choices_is_long_without_headings(postgres, template, part):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))
         visit, seen, too_long = Visit(ledger, client.app, client), set(), {}
-        for person in (*OF_OFFICES, ADMIN, OF_UNITS["PC"], OF_UNITS["PA"]):
+        for person in (*OFFICE_PERSONS, ADMIN, UNIT_PERSONS["PC"], UNIT_PERSONS["PA"]):
             visit.sign_in(person.id)
             for link in [a for hat in person.acting_as for a in visit.read(f"/desk/{hat}").links]:
                 act = link.partition("/acts/")[2]
@@ -60,7 +60,7 @@ def test_a_form_offers_only_what_it_can_go_on_with_and_leads_to_corrections(post
                 == "Sửa sai"
             )
         assert visit.read(f"{acts}/event.declare-error?position=900").main.all(name="reason")
-        visit.sign_in(OF_UNITS["PC"].id)
+        visit.sign_in(UNIT_PERSONS["PC"].id)
         for season, is_open in (("2024", False), ("NAM-NAY", True)):
             links = visit.read(f"/seasons/{season}/clusters/CUM-06/standings").main.all("a")
             assert any("cluster.adjust" in a.attributes["href"] for a in links) == is_open
@@ -104,7 +104,7 @@ def test_a_correction_in_a_season_that_is_sent_back_as_it_opened_changes_nothing
         client = TestClient(demo_application(ledger))
         visit, answers = Visit(ledger, client.app, client), {}
         valid = standing(ledger.journal.since(0, limit=10_000))
-        latest = {r.topic: r for r in valid if "season" in named_by_stream(r.stream)}
+        latest = {r.topic: r for r in valid if "season" in scope_codes_of_stream(r.stream)}
         for recorded in [*latest.values()][part::6]:
             client.cookies.set("thidua-session", sessions.begin(ledger, recorded.by.person))
             form = Read(client.get(f"/events/{recorded.position}/correction?form=1", headers=HTML))

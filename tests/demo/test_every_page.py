@@ -8,8 +8,8 @@ from types import FunctionType, ModuleType
 import pytest
 
 from ledger.demo.persons import INSPECTOR
-from ledger.demo.places import RUNNING, STORY
-from ledger.inspection.case_files import cases, pinning, questioning, remarks
+from ledger.demo.places import RUNNING_SEASON, STORY_CLUSTER
+from ledger.inspection.case_files import cases, notes_and_closings, pinning, questioning
 from ledger.journal.journal import Journal
 from ledger.journal.reckoning import Reckoning
 from ledger.ledger import Ledger
@@ -39,22 +39,30 @@ def ledger(postgres, template):
 
 def _inspect(ledger) -> None:
     """Open a case with each kind of pin, notes, a closing, and a question that waits for a head."""
-    case = cases.open_case(ledger, INSPECTOR.id, title="Kiểm tra việc chấm điểm", season=RUNNING)
-    own, now, unit = (ledger, case, INSPECTOR.id), ledger.journal.head()[0], STORY.members[0].code
-    first, second, *_ = pinning.signals_at(ledger, RUNNING, now)
-    event = ledger.journal.history(f"scorecard/{RUNNING}/{unit}")[-1].position
+    case = cases.open_case(
+        ledger, INSPECTOR.id, title="Kiểm tra việc chấm điểm", season=RUNNING_SEASON
+    )
+    own, now, unit = (
+        (ledger, case, INSPECTOR.id),
+        ledger.journal.head()[0],
+        STORY_CLUSTER.members[0].code,
+    )
+    first, second, *_ = pinning.signals_at(ledger, RUNNING_SEASON, now)
+    event = ledger.journal.history(f"scorecard/{RUNNING_SEASON}/{unit}")[-1].position
     noted, closed, asked, _ = (
-        pinning.pin(*own, pinning.ToPin(kind, subject, now))
+        pinning.pin(*own, pinning.PinTarget(kind, subject, now))
         for kind, subject in (
             ("SIGNAL", first), ("SIGNAL", second), ("FIGURE", f"{unit}/I.3"), ("EVENT", str(event)),
         )
     )  # fmt: skip
-    remarks.write_note(*own, "Đã đối chiếu biên bản họp.", matter=noted)
-    remarks.write_note(*own, "Tuần sau làm việc với đơn vị.")
-    remarks.close_signal(*own, closed, outcome="EXPLAINED", reason="Minh chứng đến muộn.")
-    question = questioning.MatterQuestion(asked, unit, "Vì sao điểm giảm?", of_head=True)
+    notes_and_closings.write_note(*own, "Đã đối chiếu biên bản họp.", matter=noted)
+    notes_and_closings.write_note(*own, "Tuần sau làm việc với đơn vị.")
+    notes_and_closings.close_signal(
+        *own, closed, outcome="EXPLAINED", reason="Minh chứng đến muộn."
+    )
+    question = questioning.MatterQuestion(asked, unit, "Vì sao điểm giảm?", is_for_head=True)
     marks = questioning.rehearse_question(*own, question).marks
-    questioning.put_question(*own, question, command="asked", marks=marks)
+    questioning.record_question(*own, question, command="asked", marks=marks)
 
 
 @pytest.fixture(scope="module")
@@ -92,7 +100,7 @@ def test_the_pages_read_are_of_every_kind(pages):
 def test_no_cached_answer_can_read_the_ledger_later_unseen(pages, ledger):
     """What it read after it was cached would not be recorded. Meetings' names say so beforehand."""
     assert len(pages) > 100
-    held, seen, readers = [one.value for one in ledger.kept._cache.answers.values()], set(), set()
+    held, seen, readers = [one.value for one in ledger.cache._cache.answers.values()], set(), set()
     while held:
         if id(one := held.pop()) not in seen and not isinstance(one, type | ModuleType):
             seen.add(id(one))

@@ -10,12 +10,12 @@ from openpyxl import load_workbook
 from starlette.testclient import TestClient
 
 from ledger import public
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.inspection.signals.override_list import OverrideFilter, overrides
-from ledger.questions.inspecting.event_list import Wanted, whole_list
-from ledger.questions.scoring.season_overview import changes_after_notice
+from ledger.questions.inspecting.event_list import EventListFilter, whole_event_list
+from ledger.questions.scoring.season_overview import count_changes_after_notice
 from tests import server
 from tests.demo.whole import demo_application, whole_demo
 from tests.mistyping import accepted, correct, void
@@ -97,7 +97,7 @@ def test_what_is_moved_to_another_cluster_is_an_override_in_both(ledger):
 def test_a_notice_keeps_the_total_that_it_had(ledger, read):
     card = f"scorecard/{NOW}/PD"
     void(ledger, last(ledger, f"dispute/{NOW}/YK-03", "raised"), ("p-pd", "PD", "MEMBER"))
-    changes = changes_after_notice(ledger.reckoning(), NOW)
+    changes = count_changes_after_notice(ledger.reckoning(), NOW)
     act = correct(ledger, last(ledger, card, "adjusted"), points="56.5", seen="65")
     notice = last(ledger, card, "notified")
     both = "Thông báo kết quả 935,50 điểm (sau khi sửa sai: 931,00 điểm)"
@@ -113,15 +113,15 @@ def test_a_notice_keeps_the_total_that_it_had(ledger, read):
         if f.finding == "MOVED_AFTER_NOTICE"
     )
     assert (finding.positions, finding.cured_on) == ((act[3].position, notice), None)
-    late = whole_list(ledger, NOW, Wanted(after_notice=True))
+    late = whole_event_list(ledger, NOW, EventListFilter(after_notice=True))
     assert act[3].position in [event.position for event in late.events]
-    assert late.total == changes_after_notice(ledger.reckoning(), NOW) == changes + 1
+    assert late.total == count_changes_after_notice(ledger.reckoning(), NOW) == changes + 1
 
-    drawing = Drawing(ledger, NOW, lambda _: OfficeSettings())
+    drawing = DocumentBuilder(ledger, NOW, lambda _: OfficeSettings())
     book = load_workbook(BytesIO(drawing.results("CUM-06").workbook()))
     printed = [repr([*book["Xếp hạng"].values])]
     for kind, about in ((PaperKind.SCORE_SHEET, "PD"), (PaperKind.SUMMARY, "CUM-06")):
-        printed.append(repr(drawing.paper(WantedPaper(kind, about)).parts))
+        printed.append(repr(drawing.paper(PaperRequest(kind, about)).parts))
     for text in printed:
         assert "đã sửa: 61 thành 56,5" in text
         assert "935,50 điểm thành 931,00 điểm" in text

@@ -5,7 +5,7 @@ from starlette.testclient import TestClient
 
 from ledger.accounts import sessions
 from ledger.demo.persons import INSPECTOR
-from ledger.demo.places import RUNNING
+from ledger.demo.places import RUNNING_SEASON
 from tests.demo.whole import demo_application, whole_demo
 
 pytestmark = pytest.mark.slow
@@ -22,8 +22,11 @@ def test_the_pages_of_the_running_season_say_so(postgres, template):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))
         client.cookies.set("thidua-session", sessions.begin(ledger, INSPECTOR.id))
-        for season in RUNNING, "2024":
+        for season in RUNNING_SEASON, "2024":
             for page in PAGES:
                 answer = client.get(f"/seasons/{season}{page}")
                 assert answer.status_code == 200
-                assert ("Quy chế hư cấu" in answer.text) == (season == RUNNING), (season, page)
+                assert ("Quy chế hư cấu" in answer.text) == (season == RUNNING_SEASON), (
+                    season,
+                    page,
+                )

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from ledger.demo.persons import CLERK, lead
+from ledger.demo.persons import CLERK, as_leader
 from ledger.demo.steps import DemoSeeder
 from tests.pages.axe import violations
 from tests.pages.clicks import to_board
@@ -85,8 +85,8 @@ def test_a_unit_goes_from_its_own_card_to_a_disagreement(open_page, ledger):
 
 def test_the_council_finds_what_it_has_to_hear_on_one_page(open_page, ledger):
     seeder = DemoSeeder(ledger)
-    seeder.day(DAY)
-    seeder.put("dispute.escalate", "2024/YK-01", lead("PC"), reason="Chưa thống nhất được")
+    seeder.begin_day(DAY)
+    seeder.put("dispute.escalate", "2024/YK-01", as_leader("PC"), reason="Chưa thống nhất được")
     page = open_page(person="p-hoi-dong", scripts=True, width=320)
     page.goto("/desk/HDTDKT:COUNCIL/session")
     assert page.evaluate("document.documentElement.scrollWidth") <= 320
@@ -102,8 +102,8 @@ def test_the_council_finds_what_it_has_to_hear_on_one_page(open_page, ledger):
 
 def test_the_clerk_calls_the_roll_once_and_the_members_vote_by_name(open_page, ledger):
     seeder = DemoSeeder(ledger)
-    seeder.day(DAY)
-    seeder.put("dispute.escalate", "2024/YK-01", lead("PC"), reason="Chưa thống nhất được")
+    seeder.begin_day(DAY)
+    seeder.put("dispute.escalate", "2024/YK-01", as_leader("PC"), reason="Chưa thống nhất được")
     page = open_page(person=CLERK.actor().person, scripts=True)
     page.goto("/seasons/2024/disputes")
     for n, name in enumerate(("Lê Văn Mẫu", "Đỗ Thị Mẫu", "Hà Văn Mẫu")):

@@ -8,7 +8,7 @@ from starlette.testclient import TestClient
 from ledger.inspection.case_files.cases import cases_of
 from ledger.inspection.case_files.pinning import STORED_SIGNAL, signals_of
 from ledger.inspection.case_files.reading import case_file
-from ledger.inspection.scrutiny.matters import matters_said, season_matters
+from ledger.inspection.scrutiny.matters import matters_heading, season_matters
 from ledger.questions.organising.directory import names_in_season
 from tests.demo.whole import demo_application, whole_demo
 from tests.pages.conftest import Visit
@@ -55,7 +55,7 @@ def test_the_list_begins_with_its_answer_and_shows_at_most_500_words(ledger, ins
     main = inspector.read(f"/seasons/{season}/matters").main
     assert len(unfolded_words(main)) <= 500
     headings = main.find(lambda node: node.tag in {"h1", "h3"} or node.has({"class_": "sieve"}))
-    assert next(headings).text == matters_said(len(listed))
+    assert next(headings).text == matters_heading(len(listed))
     assert next(headings).text.startswith(listed[0].lead.title)
 
 

@@ -10,7 +10,7 @@ from starlette.testclient import TestClient
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.statement import statement
 from ledger.cli.inspecting.signals import _layout
-from ledger.cli.inspecting.wording import AnswerWords
+from ledger.cli.inspecting.wording import AnswerFormatter
 from ledger.inspection.scrutiny.matters import season_matters
 from ledger.inspection.signals.query import signals
 from ledger.kernel.events import standing
@@ -63,7 +63,7 @@ def test_each_claim_of_a_signal_is_the_answer_of_what_if_to_its_scenario(ledger,
 def test_effect_and_what_if_agree_on_any_event_of_a_scorecard(ledger, season):
     read, rng = ledger.reckoning(), Random(season)  # noqa: S311 — no secret
     for cluster in rosters(read, season):
-        members = cluster_result(read, season, cluster).staying
+        members = cluster_result(read, season, cluster).current_members
         events = [event for member in members for event in member.card_events]
         for event in rng.sample(events, min(12, len(events))):
             shifts = effect(read, season, cluster, frozenset([event.position])).shifts
@@ -103,7 +103,7 @@ def test_the_start_page_the_command_and_the_page_begin_with_the_same_matters(led
         row.text for row in inspector.read("/seasons/NAM-NAY/matters").main.all(class_="to-see")
     ]
     answer = signals(ledger, "NAM-NAY")
-    command = _layout(AnswerWords(ledger, answer, "NAM-NAY"), answer, listed, whole=False).rows
+    command = _layout(AnswerFormatter(ledger, answer, "NAM-NAY"), answer, listed, whole=False).rows
     assert (len(start), len(page), len(command)) == (5, len(listed), len(listed))
     assert any(matter.effect for matter in listed[:5])
     for matter, *rows in zip(listed, start, page, command, strict=False):

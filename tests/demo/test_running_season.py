@@ -15,16 +15,16 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.demo import running_rules, seeding
 from ledger.demo.office_hours import RECORDED_LATE, office_time
-from ledger.demo.persons import CLERK, FEED, INSPECTOR, OF_OFFICES, lead, member
-from ledger.demo.places import COUNCIL, RUNNING
+from ledger.demo.persons import CLERK, FEED, INSPECTOR, OFFICE_PERSONS, as_leader, as_member
+from ledger.demo.places import COUNCIL, RUNNING_SEASON
 from ledger.demo.steps import RUNNING_STEPS, STEPS, DemoSeeder
 from ledger.kernel.values import VIETNAM, viet_moment
 from ledger.log.view import LogView
 from ledger.proofs.signing.signatures import verify
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.disagreements.like_cases import like_cases
+from ledger.questions.disagreements.precedents import precedents
 from ledger.questions.inspecting.proof import proof_view
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 from ledger.questions.working_year.board import board
 from ledger.questions.working_year.turns import turns
 from ledger.rulebook.deadlines import due_in_season
@@ -74,7 +74,7 @@ def whole(postgres, template):
 )  # fmt: skip
 def test_the_deadlines_follow_from_any_day_of_loading(day):
     loaded_on = date.fromisoformat(day)
-    first, last = running_rules.span(loaded_on)
+    first, last = running_rules.season_span(loaded_on)
     rules = from_text(running_rules.regulation_text(loaded_on))
     assert (rules.valid_from, (last - loaded_on).days) == (first, 21)
     for row in rules.deadlines:
@@ -164,13 +164,13 @@ def test_what_was_known_on_a_day_and_what_was_recorded_late_have_true_answers(wh
 
 @pytest.mark.slow
 def test_every_role_finds_work_and_none_is_overdue(whole):
-    offices = [p.actor() for p in OF_OFFICES if p not in {INSPECTOR, FEED}]
-    for by in (*offices, lead("PC"), lead("PB"), member("PD"), member("PG")):
-        assert at_work(whole, by.person, whole.today()).season == RUNNING
-        own = board(whole, RUNNING, by).own
-        assert own or turns(whole, RUNNING, by), by
+    offices = [p.actor() for p in OFFICE_PERSONS if p not in {INSPECTOR, FEED}]
+    for by in (*offices, as_leader("PC"), as_leader("PB"), as_member("PD"), as_member("PG")):
+        assert work_context(whole, by.person, whole.today()).season == RUNNING_SEASON
+        own = board(whole, RUNNING_SEASON, by).own
+        assert own or turns(whole, RUNNING_SEASON, by), by
         assert all(work.due >= whole.today() for work in own), by
-    (like,) = like_cases(whole, f"dispute/{RUNNING}/YK-01", whole.cut(None)[0])
+    (like,) = precedents(whole, f"dispute/{RUNNING_SEASON}/YK-01", whole.cut(None)[0])
     assert like.season == "2024"
 
 
@@ -181,7 +181,7 @@ def test_the_finished_season_still_takes_what_earlier_programs_record(postgres, 
     )
     with whole_demo(postgres, template) as ledger:
         place = {"season": "2024", "cluster": "CUM-06"}
-        put(ledger, "year.register-model", place, body, by=member("PA"), command="model-2024-01")
+        put(ledger, "year.register-model", place, body, by=as_member("PA"), command="model-2024-01")
         assert len(ledger.journal.history("year/2024/CUM-06")) == 25
 
 
@@ -194,10 +194,10 @@ def test_an_interrupted_load_goes_on_another_day_and_is_the_demo_until_a_third_s
     assert demo.seed_state(service) == "BEGUN"
     service.today = owner.today = lambda: LEAP_DAY + timedelta(30)
     assert demo.seed(service, owner).days[-1][0] == LEAP_DAY - timedelta(1)
-    assert (demo.seed_state(service), demo.demo_only(service)) == ("TOLD", True)
+    assert (demo.seed_state(service), demo.has_only_demo_data(service)) == ("TOLD", True)
     assert check_ledger(address) == []
     _open(service, "2029")
-    assert not demo.demo_only(service)
+    assert not demo.has_only_demo_data(service)
 
 
 @pytest.mark.slow
@@ -206,10 +206,10 @@ def test_a_demo_of_an_earlier_release_is_whole_with_its_one_season(empty, tmp_pa
     service.log = LogView(tmp_path, verify)  # as then, the events get the clock's time
     with pytest.raises(StopError):
         demo.seed(service, owner, stop_at(max(STEPS) + timedelta(1)))
-    assert (demo.seed_state(service), demo.demo_only(service)) == ("TOLD", True)
+    assert (demo.seed_state(service), demo.has_only_demo_data(service)) == ("TOLD", True)
     assert demo.seed(service, owner).events == 1512
-    _open(service, RUNNING)
-    assert not demo.demo_only(service)
+    _open(service, RUNNING_SEASON)
+    assert not demo.has_only_demo_data(service)
 
 
 def _open(ledger, code):

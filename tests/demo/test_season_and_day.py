@@ -9,8 +9,8 @@ from zipfile import ZipFile
 import pytest
 from starlette.testclient import TestClient
 
-from ledger.demo.persons import INSPECTOR, OF_OFFICES
-from ledger.demo.places import RUNNING
+from ledger.demo.persons import INSPECTOR, OFFICE_PERSONS
+from ledger.demo.places import RUNNING_SEASON
 from ledger.inspection.case_files import cases, pinning
 from tests.demo.every_page import Crawl
 from tests.demo.whole import demo_application, whole_demo
@@ -20,7 +20,9 @@ from tests.pages.reading import Node, Read
 pytestmark = pytest.mark.slow
 
 SEASON = "/seasons/2024"
-CLERK = next(p for p in OF_OFFICES if any(hat.endswith(":STANDING_BODY") for hat in p.acting_as))
+CLERK = next(
+    p for p in OFFICE_PERSONS if any(hat.endswith(":STANDING_BODY") for hat in p.acting_as)
+)
 TIMELESS = re.compile(r"/(v1|tlog|docs)\b|.*/(file|verify\.py)$")
 
 
@@ -52,7 +54,7 @@ def self_score(ledger) -> int:
 @pytest.fixture(scope="module")
 def case(ledger, self_score) -> str:
     case = cases.open_case(ledger, INSPECTOR.id, title="Kiểm tra", season="2024")
-    pinned = pinning.ToPin("EVENT", str(self_score), ledger.journal.head()[0])
+    pinned = pinning.PinTarget("EVENT", str(self_score), ledger.journal.head()[0])
     pinning.pin(ledger, case, INSPECTOR.id, pinned)
     return f"/cases/{case}"
 
@@ -94,6 +96,7 @@ class CrawlAtTime(Crawl):
         pass
 
 
+@pytest.mark.rotates
 @pytest.mark.parametrize("name", ["valid_on", "as_of"])
 def test_every_link_keeps_the_season_and_the_day_or_says_that_it_leaves(app, case, name):
     time = {name: "2024-12-29"}
@@ -134,7 +137,7 @@ def test_without_a_day_the_menu_keeps_the_season_on_pages_outside_it(visit, case
     search = visit.read(f"/events/{self_score}").root.one("form", class_="find")
     assert search.one("input", name="season").attributes["value"] == "2024"
     assert menu_season(visit.read("/search?q=mau&season=2024")) == SEASON
-    assert menu_season(visit.read("/search?q=mau&season=1999")) == f"/seasons/{RUNNING}"
+    assert menu_season(visit.read("/search?q=mau&season=1999")) == f"/seasons/{RUNNING_SEASON}"
 
 
 def test_a_page_says_the_day_that_was_asked_for_and_not_that_of_the_last_event(visit):
@@ -174,7 +177,7 @@ def test_the_address_of_a_unit_opens_its_page_on_the_same_day(visit):
 
 
 @pytest.mark.parametrize(
-    ("season", "query"), [("2024", ""), ("2024", "?valid_on=2024-12-15"), (RUNNING, "")]
+    ("season", "query"), [("2024", ""), ("2024", "?valid_on=2024-12-15"), (RUNNING_SEASON, "")]
 )
 def test_the_csv_of_standings_has_the_columns_and_the_order_of_the_page(visit, season, query):
     page = visit.read(f"/seasons/{season}/clusters/CUM-06/standings{query}")
@@ -208,5 +211,5 @@ def test_reports_of_two_years_with_one_title_are_two_documents(visit, ledger, se
     links = visit.read(f"/events/{self_score}").links
     page = visit.read(next(link for link in links if link.startswith("/documents/")))
     assert seasons_of_events(page) == {"2024"}
-    namesake = next(link for link in page.links if f"season={RUNNING}" in link)
-    assert seasons_of_events(visit.read(namesake)) == {RUNNING}
+    namesake = next(link for link in page.links if f"season={RUNNING_SEASON}" in link)
+    assert seasons_of_events(visit.read(namesake)) == {RUNNING_SEASON}

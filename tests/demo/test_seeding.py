@@ -145,7 +145,7 @@ def test_b_is_deferred_on_the_threshold_until_the_inspection_ends_clean(demo):
     assert demo.verdict("PB", "CITY_FLAG", "2024-12-26") == ("DEFERRED", None)
     assert demo.verdict("PB", "CITY_FLAG", "2025-02-15") == ("ELIGIBLE", "CITY_FLAG")
     award = Award.folded("award/2024/PB", demo.ledger.journal.history("award/2024/PB"))
-    assert award.granted("CITY_FLAG")
+    assert award.is_granted("CITY_FLAG")
 
 
 def test_c_misses_the_flags_by_a_hundredth(demo):
@@ -177,7 +177,7 @@ def test_a_figure_moved_before_the_decision_moves_the_verdict(demo):
 
 def test_a_figure_moved_after_the_decision_leaves_the_award_and_flags_it(demo):
     award = Award.folded("award/2024/PM02", demo.ledger.journal.history("award/2024/PM02"))
-    assert award.granted("CITY_FLAG")
+    assert award.is_granted("CITY_FLAG")
     assert demo.points("PM02", "2025-01-20") == Decimal("899.00")
     assert len(award.decisions["CITY_FLAG"].flags) == 1
 
@@ -276,7 +276,7 @@ def test_what_is_found_changes_only_with_the_number_of_its_reading(demo):
 
 def test_the_late_reprimand_that_the_council_cites_is_applied(demo):
     (paper,) = reprimands(demo.ledger, "2024", unit="PM03").papers
-    assert (paper.code, paper.state, paper.application.lost) == ("436", "APPLIED", 5)
+    assert (paper.code, paper.state, paper.application.points_lost) == ("436", "APPLIED", 5)
 
 
 def test_the_calendar_of_the_story_says_what_was_done_when(demo):

@@ -21,7 +21,7 @@ def ledger(postgres, template):
     """The season up to the last day for self-scores; the unit has a clerk beside its leader."""
     with season_until(postgres, template, DAY) as known:
         seeder = DemoSeeder(known)
-        seeder.day(DAY)
+        seeder.begin_day(DAY)
         seeder.put("role.grant", "p-pf-2", ADMIN.actor(), body="PF", role="MEMBER", from_day=DAY)
         yield known
 

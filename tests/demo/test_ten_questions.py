@@ -14,7 +14,7 @@ from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.inspection.signals import catalogue
 from ledger.inspection.signals.query import signals
 from ledger.inspection.signals.view import SignalKind
-from ledger.questions.inspecting.event_list import Wanted, whole_list
+from ledger.questions.inspecting.event_list import EventListFilter, whole_event_list
 from ledger.questions.inspecting.overrides import changes_in
 from ledger.questions.organising.directory import directory
 from ledger.questions.scoring.standings import standings
@@ -114,7 +114,7 @@ def test_3_one_reprimand_cost_four_units_three_prices(inspector):
 
 
 def test_4_what_was_recorded_long_after_its_day_comes_first(inspector, ledger):
-    events = whole_list(ledger, "NAM-NAY", Wanted()).events
+    events = whole_event_list(ledger, "NAM-NAY", EventListFilter()).events
     late = {event.position: event.days_late for event in events}
     days = [late[position] for position in listed(clicked(inspector, "Việc nào vào sổ muộn"))]
     assert days == sorted(filter(None, late.values()), reverse=True)[: len(days)]
@@ -140,7 +140,7 @@ def test_5_two_units_used_one_file_and_its_document_names_both(inspector):
 
 
 def test_6_changes_without_reason_or_paper(inspector, ledger):
-    changes = whole_list(ledger, "NAM-NAY", Wanted(change="ANY")).events
+    changes = whole_event_list(ledger, "NAM-NAY", EventListFilter(change="ANY")).events
     bare = [e.position for e in changes if not (e.reason or e.erased or e.documents)]
     assert 0 < len(bare) < len(changes)
     assert listed(clicked(inspector, "Lần đổi điểm nào")) == bare

@@ -6,7 +6,7 @@ import docx
 import pytest
 
 from api.pages.starting.showcase import showcase
-from ledger.demo.places import RUNNING
+from ledger.demo.places import RUNNING_SEASON
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import viet
 from ledger.public import put
@@ -31,7 +31,6 @@ def app(ledger):
 
 def begin(open_page, tour, **looking):
     page = open_page(signed_in=False, **looking)
-    page.set_default_timeout(10_000)
     page.click(f".door button[value={tour}]")
     assert step(page) == 1
     return page
@@ -85,7 +84,7 @@ def test_the_first_button_leads_to_the_check_of_a_sample_summary(open_page):
 
 def test_the_inspector_goes_from_a_signal_to_its_report(open_page):
     page = begin(open_page, "inspector")
-    assert f"/seasons/{RUNNING}/matters" in page.url
+    assert f"/seasons/{RUNNING_SEASON}/matters" in page.url
     page.click(".tour >> text=Bước tiếp")
     assert (step(page), "/events/" in page.url) == (2, True)
     name = re.search(r"Phòng Mẫu \d+", page.inner_text(".tour"))[0]
@@ -124,7 +123,7 @@ def test_the_council_votes_and_can_decide_as_it_voted(open_page, ledger):
         assert supposed in " ".join(page.inner_text("main").split())
     page.fill("[id='motion.points']", "57,5")
     page.click("text=Kiểm tra biểu quyết")
-    assert {event.stream for event in record(page, ledger)} == {f"dispute/{RUNNING}/YK-02"}
+    assert {event.stream for event in record(page, ledger)} == {f"dispute/{RUNNING_SEASON}/YK-02"}
     page.click("text=Ghi quyết định về ý kiến này")
     assert step(page) == 4
     page.fill("[name=reasons]", "Một công trình đã tháo dỡ xong")
@@ -141,7 +140,7 @@ def test_a_unit_disagrees_and_its_start_page_says_what_became_of_it(open_page, l
     page.locator("main textarea:visible").first.fill("Số liệu đã được xác nhận")
     page.click(".bar button[value=check]")
     (raised,) = record(page, ledger)
-    assert raised.stream.startswith(f"dispute/{RUNNING}/")
+    assert raised.stream.startswith(f"dispute/{RUNNING_SEASON}/")
     page.click(".brand")
     assert re.search(r"Tiêu chí IV.\d: đề nghị .*\s+Đang chờ", page.inner_text("main"))
 
@@ -161,5 +160,5 @@ def test_the_first_page_opens_after_the_inspected_unit_disagrees(open_page, ledg
     unit = next(door.cast["unit"] for door in showcase(ledger).doors if door.name == "inspector")
     by = Actor(person=f"p-{unit.lower()}", body=unit, role=Role.MEMBER)
     raised = {"code": "YK-90", "kind": "RANKING", "reason": "Xếp sai"}
-    put(ledger, "dispute.raise", {"season": RUNNING, "cluster": "KHOI-02"}, raised, by=by)
+    put(ledger, "dispute.raise", {"season": RUNNING_SEASON, "cluster": "KHOI-02"}, raised, by=by)
     assert open_page(signed_in=False).locator("main .door").count() >= 3

@@ -38,7 +38,9 @@ def whole_demo(postgres: str, empty: str) -> Iterator[Ledger]:
 def demo_application(ledger: Ledger) -> FastAPI:
     """Return the application, which knows that the ledger is the demo."""
     app = application(ledger)
-    app.state.identity.choosing = app.state.identity.choosing._replace(demo_only=demo.demo_only)
+    app.state.identity.choosing = app.state.identity.choosing._replace(
+        demo_only=demo.has_only_demo_data
+    )
     return app
 
 

@@ -5,10 +5,10 @@ from functools import cached_property
 
 from starlette.testclient import TestClient
 
-from api.pages.starting.places import address_of
+from api.pages.starting.role_overviews import turn_address
 from api.pages.starting.tasks import page_of_debt
 from ledger.accounts import sessions
-from ledger.inspection.signals.overriding import override_said
+from ledger.inspection.signals.override_wording import describe_override
 from ledger.inspection.signals.query import signals
 from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.owed.debts import debts
@@ -70,7 +70,7 @@ class Debtors(Office):
         clerk = Clerk(TestClient(self.app))
         clerk.client.cookies.set("thidua-session", sessions.begin(ledger, by.person))
         clerk.open(f"{desk}/seasons/2024/work")
-        link = address_of(turn, "2024", desk) if act == turn.act else page_of_debt(debt, "2024")
+        link = turn_address(turn, "2024", desk) if act == turn.act else page_of_debt(debt, "2024")
         assert link in clerk.page.links
         if act != turn.act:
             clerk.open(link)
@@ -88,7 +88,7 @@ class Debtors(Office):
         overrides = [s for s in signals(ledger, "2024").signals if s.signal == "OVERRIDE"]
         caused = [s.says for s in overrides if max(s.positions) > before]
         listed = overrides_in(ledger.reckoning(), "2024")
-        caused += [override_said(one) for one in listed if one.event.position > before]
+        caused += [describe_override(one) for one in listed if one.event.position > before]
         assert not caused, caused
 
     def pay(self, by, acts, way=0, typed=None, **wanted):

@@ -9,7 +9,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.scorecard import Layer
 from ledger.desk.signing import papers
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.document_builder import PaperRequest
 from ledger.projections.cluster_result import cluster_result
 from tests.acts.conftest import (
     COUNCIL,
@@ -101,7 +101,7 @@ def tie(office):
 
 
 def places(office):
-    placing = cluster_result(office.stand.ledger.reckoning(), "2024", "C1").as_asked.placing
+    placing = cluster_result(office.stand.ledger.reckoning(), "2024", "C1").as_requested.placing
     return {level: (*sorted(of.inside),) for level, of in placing.awards.items() if of.inside}
 
 
@@ -179,5 +179,5 @@ def uphold(office, case):
 
 
 def on_paper(office, kind):
-    paper = papers.drawing(office.stand.ledger, "2024").paper(WantedPaper(kind, "YK-01"))
+    paper = papers.drawing(office.stand.ledger, "2024").paper(PaperRequest(kind, "YK-01"))
     return " ".join(texts(paper.parts))

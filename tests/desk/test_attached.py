@@ -10,8 +10,8 @@ import pytest
 
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.importing.documents.inbox import waiting_files
-from ledger.importing.documents.recognising import LETTERS, ORDER
-from ledger.projections.papers import every_paper
+from ledger.importing.documents.recognising import LETTER_PATTERNS, RECORDING_ORDER
+from ledger.projections.cited_documents import every_paper
 from ledger.rulebook.regulation import regulation
 from tests.acts.conftest import COUNCIL, PAPER, STANDING, lines
 from tests.pages.clerk import Clerk
@@ -139,7 +139,7 @@ def expect_attached(browser, events, content):
 
 
 @pytest.mark.rotates(parts=4)
-@pytest.mark.parametrize("kind", ORDER)
+@pytest.mark.parametrize("kind", RECORDING_ORDER)
 def test_every_kind_of_table(office, at_desk, kind):
     text, typed, before = TABLES[kind]
     before(office)
@@ -156,7 +156,7 @@ def test_a_table_in_a_text_file(office, at_desk, encoding):
     )
 
 
-@pytest.mark.parametrize("act", LETTERS)
+@pytest.mark.parametrize("act", LETTER_PATTERNS)
 def test_every_kind_of_letter(office, at_desk, act):
     text, typed, before = BY_HAND[act]
     before(office)

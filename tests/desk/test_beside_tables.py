@@ -4,7 +4,7 @@ from hashlib import sha256
 
 import pytest
 
-from ledger.acts.overrulings import noting_rulings
+from ledger.acts.overrulings import acts_recording_rulings
 from ledger.desk.drafts import forms
 from ledger.kernel.events import standing
 from tests.acts.conftest import COUNCIL, HEAD, STANDING, member
@@ -103,7 +103,7 @@ def test_a_head_sends_the_signed_paper_with_the_table_and_takes_all_back(office,
     assert LINE not in seen.press("Bỏ tệp này")
     attach(head, seen, signed)
     assert LINE in seen.rule(B2="Thu ngân sách")
-    assert not forms.waiting(head.ledger, HEAD.person)
+    assert not forms.pending_forms(head.ledger, HEAD.person)
     assert f"sổ đọc ra: {LINE}" in seen.press("Đưa vào phiếu", {"reason": "Ban hành lại"})
     seen.press("Ghi vào sổ")
     (note,) = noted(head)
@@ -153,5 +153,5 @@ def test_the_files_of_a_season_are_recorded_with_their_rulings(clerk, directory)
 
 def test_no_ruling_is_lost_to_the_length_of_a_text():
     rulings = ["x" * 9_000, *(f"ô D{n}: «1» sửa thành «2»" for n in range(3_000))]
-    (act,) = noting_rulings(STANDING, rulings)
+    (act,) = acts_recording_rulings(STANDING, rulings)
     assert "".join(act.decision(None).rulings) == "".join(rulings)

@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from ledger.accounts import guesses
+from ledger.accounts import password_attempts
 from ledger.journal.clock import Clocks
 from tests.acts.conftest import ADMIN, STANDING
 from tests.desk.test_recording import DESK, NEW, confirm, version
@@ -45,8 +45,8 @@ def test_the_first_form_in_months_asks_about_the_date(office, at_desk, monkeypat
 
 
 def test_a_wrong_password_under_a_clock_that_was_ahead_locks_nobody_out(stand):
-    guesses.count(stand.ledger, "lan")
+    password_attempts.count(stand.ledger, "lan")
     as_superuser(stand, "update desk.guesses set last = now() + interval '1 year'")
-    guesses.count(stand.ledger, "lan")
+    password_attempts.count(stand.ledger, "lan")
     with stand.ledger.glancing() as connection:
         assert connection.execute("select failed from desk.guesses").fetchall() == [(1,)]

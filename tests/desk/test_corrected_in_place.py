@@ -48,7 +48,8 @@ def test_a_form_that_is_sent_back_as_it_opened_changes_nothing(office, clerk):
         else:
             assert "không khác gì" in resent(clerk, form).main.text, r.topic
     assert not any(
-        form.owner for form in forms.waiting(clerk.ledger, STANDING.person, ["PNV:STANDING_BODY"])
+        form.owner
+        for form in forms.pending_forms(clerk.ledger, STANDING.person, ["PNV:STANDING_BODY"])
     )
 
 

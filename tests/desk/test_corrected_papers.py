@@ -116,7 +116,7 @@ def test_a_corrected_verification_leaves_no_cut_and_no_raise_on_the_first_unit(
     clerk.click("Ghi tiếp bảng")
     recorded(clerk)
     cards = [stand.ledger.state(Scorecard, "2026", unit) for unit in (A, B, C)]
-    assert [card.sum(Layer.COUNCIL)[0] for card in cards] == [80, 78, 80]
+    assert [card.total_and_missing(Layer.COUNCIL)[0] for card in cards] == [80, 78, 80]
     assert not cards[0].determined
 
 

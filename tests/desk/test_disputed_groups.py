@@ -8,9 +8,9 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.requests import request_of
-from ledger.acts.disagreements.disputes import Decided
+from ledger.acts.disagreements.council_decisions import Decided
 from ledger.aggregates.dispute import Dispute
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.journal.journal import Cut
@@ -64,8 +64,8 @@ def outcome(stand):
 
 
 def printed(stand, kind, about="KN"):
-    drawing = Drawing(stand.ledger, SEASON, lambda _: OfficeSettings())
-    return " ".join(texts(drawing.paper(WantedPaper(kind, about))))
+    drawing = DocumentBuilder(stand.ledger, SEASON, lambda _: OfficeSettings())
+    return " ".join(texts(drawing.paper(PaperRequest(kind, about))))
 
 
 def shown(stand, browser, *kinds):
@@ -175,7 +175,7 @@ def test_a_decision_below_a_difference_says_whether_it_itemises(stand, at_desk, 
     assert ("đã tính trong" in printed(stand, PaperKind.DISPUTE_DECISION)) == (answer == "1")
 
     at = stand.ledger.state(Dispute, SEASON, "KN").result
-    events = stand.ledger.journal.chosen(range(at, council.recorded + 1))
+    events = stand.ledger.journal.events_at(range(at, council.recorded + 1))
     [line] = request_of(stand.ledger, ACTIONS["dispute.decide"], events)["effects"]
     line = {name: line.get(name) for name in Decided.model_fields} | {"seen": "10"}
     enter(

@@ -5,7 +5,7 @@ import pytest
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.changed_awards import changed_awards
 from ledger.questions.owed.debts import debts
-from ledger.questions.working_year.turns import before_council
+from ledger.questions.working_year.turns import awards_before_council
 from tests.conftest import standing
 from tests.tan_khe import AWARDS, COUNCIL, MINUTES, SEASON, decide, enter, propose, year
 
@@ -49,7 +49,7 @@ def test_after_the_right_decision_nothing_is_wrong_and_nothing_waits(stand, coun
     assert not page.one(class_="pipeline").all(class_="step-todo")
     assert "cần xét lại" not in council.read(AT).main.text
     assert not changed_awards(stand.ledger, SEASON).awards
-    assert not before_council(stand.ledger, SEASON)
+    assert not awards_before_council(stand.ledger, SEASON)
 
     def answer(path):
         return council.client.get(f"/v1{path}").json()
@@ -76,7 +76,7 @@ def test_a_lost_place_is_told_until_the_council_goes_on_even_with_places_to_spar
     assert "còn việc chưa xong" not in council.read(f"{AT}/awards").main.one("h1").text
     assert not any(award.faults for award in rows(stand).values())
     assert "OUTSIDE_PLACES" not in council.client.get(f"/v1{AT}/findings").text
-    assert "HOASEN" not in {award.unit for award in before_council(stand.ledger, SEASON)}
+    assert "HOASEN" not in {award.unit for award in awards_before_council(stand.ledger, SEASON)}
 
 
 def test_wrong_proposals_are_faults_of_their_own(stand):

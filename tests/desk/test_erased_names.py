@@ -9,14 +9,14 @@ import docx
 import psycopg
 import pytest
 
-from ledger.acts.correcting.remaining_names import _rough_pattern, remaining
+from ledger.acts.correcting.remaining_names import _rough_pattern, remaining_name_notices
 from ledger.aggregates.overruling import Overrulings, ReadingOverruled
 from ledger.desk.drafts import forms, shared, uploads
 from ledger.desk.signing import letterheads, papers
 from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.journal.journal import Act, Mandate
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import fold_marks
+from ledger.kernel.values import fold_accents
 from ledger.proofs.paper_signatures.trust import TrustItem
 from tests.acts.conftest import ADMIN, COUNCIL, HEAD, PAPER, STANDING, A, member
 from tests.acts.test_corrections import DECLARE
@@ -56,8 +56,8 @@ def draft(ledger, texts):
 def test_a_shared_draft_loses_the_fields_with_the_whole_name_and_no_others(named):
     ledger = named.stand.ledger
     form = draft(ledger, (*SAME, *OTHERS))
-    uploads.keep(ledger, form, "a.upload", "Đơn NGUYỄN VĂN AN.pdf", "application/pdf", b"1")
-    uploads.keep(ledger, form, "b.upload", "Nguyen Van Anh.pdf", "application/pdf", b"2")
+    uploads.store_upload(ledger, form, "a.upload", "Đơn NGUYỄN VĂN AN.pdf", "application/pdf", b"1")
+    uploads.store_upload(ledger, form, "b.upload", "Nguyen Van Anh.pdf", "application/pdf", b"2")
     told = named.put("person.erase", STANDING, **LAW, **OF).notices
     (kept,) = shared.unfinished_drafts(ledger, member(A))
     assert [text for _, text in kept.typed] == [*[""] * len(SAME), *OTHERS]
@@ -98,9 +98,11 @@ def test_letterheads_and_issued_papers_lose_only_the_fields_with_the_name(named)
 def test_no_table_of_the_desk_keeps_the_name(named):
     ledger = named.stand.ledger
     draft(ledger, [NAME])
-    of_person = forms.keep(ledger, by=STANDING, act="person.name", place=OF, typed=[("name", "A")])
-    done = forms.keep(ledger, by=STANDING, act="unit.register", place={}, typed=[])
-    forms.recorded(ledger, done, 1, [f"còn {NAME}"])
+    of_person = forms.save_form(
+        ledger, by=STANDING, act="person.name", place=OF, typed=[("name", "A")]
+    )
+    done = forms.save_form(ledger, by=STANDING, act="unit.register", place={}, typed=[])
+    forms.mark_recorded(ledger, done, 1, [f"còn {NAME}"])
     with psycopg.connect(named.stand.owner, autocommit=True) as connection:
         for row in (
             "letters (person, subject, body) values ('n-1', 'Nhắc việc', %s)",
@@ -210,12 +212,12 @@ def test_texts_of_a_stored_ledger_are_named_and_their_order_is_offered(named, at
     ticked = sorted(int(box["value"]) for box in boxes if "checked" in box)
     assert ticked == erasable
     named.put("erasure.order", COUNCIL, council="HD", positions=ticked, **ORDER)
-    assert len([*remaining(ledger, "HD", "n-777", [NAME, "vanthu@example.vn"])]) == 1
+    assert len([*remaining_name_notices(ledger, "HD", "n-777", [NAME, "vanthu@example.vn"])]) == 1
 
 
 @pytest.mark.parametrize("name", ["Đỗ Ý", "Đào Duy", NAME])
 def test_the_quick_search_finds_every_spelling_and_passes_over_other_texts(named, name):
-    spellings = name, normalize("NFD", name.upper()), fold_marks(name).replace(" ", "_")
+    spellings = name, normalize("NFD", name.upper()), fold_accents(name).replace(" ", "_")
     query = "select encode(%s, 'escape') ~* %s"
     with named.stand.ledger.glancing() as connection:
         for text in (*spellings, "Biên bản họp cụm"):
@@ -234,7 +236,9 @@ def test_files_are_searched_by_their_content_and_pictures_are_counted(named):
         ledger.keep_file(body, "application/pdf", by=HEAD, command=f"tep-{n}").sha256
         for n, body in enumerate(files)
     ]
-    uploads.keep(ledger, draft(ledger, ["x"]), "a.upload", "a.xlsx", "x", workbook((1, NAME, 2)))
+    uploads.store_upload(
+        ledger, draft(ledger, ["x"]), "a.upload", "a.xlsx", "x", workbook((1, NAME, 2))
+    )
     told = named.put("person.erase", STANDING, **LAW, **OF).notices
     assert sorted(says.partition(":")[0].partition(" «")[0] for says in told) == [
         "3 tệp là ảnh, bản quét hoặc không đọc được",

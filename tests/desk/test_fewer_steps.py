@@ -4,7 +4,7 @@ from datetime import date
 
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Layer, Scorecard
-from ledger.desk.forms.open_matters import takes
+from ledger.desk.forms.open_matters import is_matter_offered
 from ledger.inspection.signals.query import signals
 from ledger.kernel.refusals import Refused
 from ledger.questions.working_year.calendar import findings_of_cluster
@@ -90,7 +90,7 @@ def test_a_self_score_is_corrected_as_a_self_score(stand, office, at_desk):
     assert "không tự chấm" not in seen.open(f"/events/{sent.events[0].position}/correction")
     seen.press("Kiểm tra", {"lines.1.points": "33", "corrects.reason": "Gõ nhầm"})
     seen.press("Ghi")
-    assert stand.ledger.state(Scorecard, SEASON, A).sum(Layer.SELF)[0] == 83
+    assert stand.ledger.state(Scorecard, SEASON, A).total_and_missing(Layer.SELF)[0] == 83
 
 
 def test_the_council_decides_without_a_report_that_nobody_asks_for(stand, office, at_desk):
@@ -103,8 +103,8 @@ def test_the_council_decides_without_a_report_that_nobody_asks_for(stand, office
     assert seen.named("effects.0.points")
     ward.put("dispute.decide", COUNCIL, document=PAPER, reasons="Đúng một phần", **decided)
     assert len(stand.ledger.state(Dispute, SEASON, "YK").past) == 2
-    assert stand.ledger.state(Scorecard, SEASON, A).sum(Layer.COUNCIL)[0] == 82
-    assert not takes(stand.ledger, "dispute.decide", MATTER)
+    assert stand.ledger.state(Scorecard, SEASON, A).total_and_missing(Layer.COUNCIL)[0] == 82
+    assert not is_matter_offered(stand.ledger, "dispute.decide", MATTER)
     found = {one.finding for one in findings_of_cluster(stand.ledger, SEASON, "C1").findings}
     assert not found & {"IMPOSSIBLE_STREAM", "NOT_ESCALATED"}
     for page in ("disputes/YK/hearing", "disputes/YK", "disputes", f"units/{A}/history"):
@@ -115,7 +115,7 @@ def test_a_regulation_with_a_clause_on_it_still_needs_the_report(stand, office):
     rules = HEADLESS.replace('about = ["award"]', 'about = ["award", "dispute.council"]')
     ward, _ = self_scored(stand, rules)
     decided = {**disagree(ward), "effects": [], "document": PAPER, "reasons": "Đúng"}
-    assert not takes(stand.ledger, "dispute.decide", MATTER)
+    assert not is_matter_offered(stand.ledger, "dispute.decide", MATTER)
     assert "đã được báo cáo" in ward.refused(Refused, "dispute.decide", COUNCIL, **decided).says
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
-from ledger.inspection.signals.query import signals, signals_raised
-from ledger.questions.inspecting.event_list import Wanted, event_list
+from ledger.inspection.signals.query import signals, signals_of_preview
+from ledger.questions.inspecting.event_list import EventListFilter, event_list
 from ledger.questions.inspecting.inquiries import inquiries
 from tests.acts.conftest import (
     ADMIN,
@@ -121,8 +121,8 @@ def test_the_reason_given_there_is_the_reason_of_a_change_that_had_none(office, 
     assert "không ghi lý do" in check.main.text
     confirm(head, check, _why=WHY)
     assert "UNEXPLAINED" not in {s.signal for s in signals(head.ledger, "2024").signals}
-    assert event_list(head.ledger, "2024", Wanted(change="ANY")).total == 1
-    assert event_list(head.ledger, "2024", Wanted(unexplained=True)).total == 0
+    assert event_list(head.ledger, "2024", EventListFilter(change="ANY")).total == 1
+    assert event_list(head.ledger, "2024", EventListFilter(unexplained=True)).total == 0
 
 
 def test_a_head_who_cuts_the_others_is_told_of_its_own_unit_and_says_why_once(office, at_desk):
@@ -206,4 +206,4 @@ def test_a_file_that_a_unit_of_another_cluster_cites_is_told(office):
     for printed, raised in (("Báo cáo 1", []), ("Báo cáo 2", [(A, other)])):
         body = ACTIONS["scorecard.submit"].body(lines=citing(printed))
         seen = rehearse(ledger, "scorecard.submit", office.of(A), body, by=member(A))
-        assert [signal.units for signal in signals_raised(ledger, seen.events)] == raised
+        assert [signal.units for signal in signals_of_preview(ledger, seen.events)] == raised

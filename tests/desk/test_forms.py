@@ -12,10 +12,14 @@ PLACE = {"season": "2024", "unit": "PX01"}
 
 
 def test_a_form_keeps_what_was_typed_and_its_command_goes_with_it(stand):
-    first = forms.keep(stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "12a"), ("b", "")])
+    first = forms.save_form(
+        stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "12a"), ("b", "")]
+    )
     assert first.typed == [("a", "12a"), ("b", "")]
-    again = forms.keep(stand.ledger, by=ME, act="x", place=PLACE, typed=first.typed, id=first.id)
-    changed = forms.keep(
+    again = forms.save_form(
+        stand.ledger, by=ME, act="x", place=PLACE, typed=first.typed, id=first.id
+    )
+    changed = forms.save_form(
         stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "12")], id=first.id
     )
     assert again.command == first.command != changed.command
@@ -24,18 +28,20 @@ def test_a_form_keeps_what_was_typed_and_its_command_goes_with_it(stand):
 
 
 def test_a_recorded_form_is_not_changed_but_begun_again(stand):
-    first = forms.keep(stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "1")])
-    forms.recorded(stand.ledger, first, 7)
-    other = forms.keep(stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "2")], id=first.id)
+    first = forms.save_form(stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "1")])
+    forms.mark_recorded(stand.ledger, first, 7)
+    other = forms.save_form(
+        stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "2")], id=first.id
+    )
     assert other.id != first.id
     kept = forms.form(stand.ledger, first.id, "p-01")
     assert (kept.recorded, kept.typed) == (7, [])  # what was typed is in the ledger by now
-    assert [one.id for one in forms.waiting(stand.ledger, "p-01")] == [other.id]
+    assert [one.id for one in forms.pending_forms(stand.ledger, "p-01")] == [other.id]
 
 
 @pytest.mark.parametrize(("days", "left"), [(29.9, 1), (30, 0)])
 def test_a_form_is_gone_thirty_days_after_its_last_change(stand, days, left):
-    kept = forms.keep(stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "1")])
+    kept = forms.save_form(stand.ledger, by=ME, act="x", place=PLACE, typed=[("a", "1")])
     with psycopg.connect(stand.owner, autocommit=True) as connection:
         connection.execute(f"update desk.forms set changed = changed - interval '{days} days'")
         assert (forms.form(stand.ledger, kept.id, "p-01") is not None) == bool(left)

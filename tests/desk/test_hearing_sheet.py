@@ -10,19 +10,19 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.requests import request_of
-from ledger.acts.steps import lacks
+from ledger.acts.custom_regulations import why_command_unavailable
 from ledger.aggregates.dispute import HearingFileFrozen
 from ledger.aggregates.guidance import Guidance
 from ledger.audit.evidence.bundle import score_result
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.refusals import Refused
 from ledger.questions.disagreements.dispute import dispute
-from ledger.questions.disagreements.hearing import digest, reproduce_hearing
+from ledger.questions.disagreements.hearing import hearing_file_digest, reproduce_hearing
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.scoring.scorecard import scorecard
-from ledger.questions.working_year.dossier import Upto
+from ledger.questions.working_year.dossier import JournalUpToCut
 from ledger.questions.working_year.season_duties import season_duties
 from ledger.questions.working_year.turns import turns
 from ledger.rulebook.regulation import regulation
@@ -127,8 +127,8 @@ def test_a_ballot_says_what_was_voted_on_wherever_it_is_shown(heard, at_desk):
     confirm(council, check)
     for page in (check, council.read(SHEET), council.read("/desk/HD:COUNCIL/seasons/2024/session")):
         assert "«tính 73,00 điểm» được quá nửa số thành viên đồng ý" in page.main.text
-    drawing = Drawing(heard.stand.ledger, "2024", lambda _: OfficeSettings())
-    paper = drawing.paper(WantedPaper(PaperKind.HEARING_PAPER, "YK-01"))
+    drawing = DocumentBuilder(heard.stand.ledger, "2024", lambda _: OfficeSettings())
+    paper = drawing.paper(PaperRequest(PaperKind.HEARING_PAPER, "YK-01"))
     assert "“tính 73,00 điểm” được quá nửa" in " ".join(texts(paper))
 
 
@@ -374,12 +374,16 @@ def test_files_that_call_a_card_with_a_decided_line_verified_still_agree_with_th
     (frozen,) = (r.facts for r in report(heard).events if isinstance(r.facts, HearingFileFrozen))
     assert frozen.file.card.stage == "AGREED"
     again = partial(
-        reproduce_hearing, "dispute/2024/YK-01", readings=partial(Upto, heard.stand.journal)
+        reproduce_hearing,
+        "dispute/2024/YK-01",
+        readings=partial(JournalUpToCut, heard.stand.journal),
     )
     for stage, sound in (("AGREED", True), ("VERIFIED", True), ("CLOSED", False)):
         card = frozen.file.card.model_copy(update={"stage": stage})
         file = frozen.file.model_copy(update={"card": card})
-        assert (again(frozen.model_copy(update={"file": file})).sha256 == digest(file)) is sound
+        assert (
+            again(frozen.model_copy(update={"file": file})).sha256 == hearing_file_digest(file)
+        ) is sound
     assert score_result(scorecard(heard.stand.ledger, "2024", A))["stage"] == "VERIFIED"
 
 
@@ -417,7 +421,14 @@ def test_no_form_of_the_desk_has_an_id_twice(heard, at_desk):
     sit(heard, "HD-23", 23)
     heard.reviewing(B)
     place = f"season=2024&cluster=C1&unit={A}&dispute=YK-01&group=CHUNG&criterion=I.3"
-    left, found = {act: one for act, one in ACTIONS.items() if not lacks(regulation(), act)}, {}
+    left, found = (
+        {
+            act: one
+            for act, one in ACTIONS.items()
+            if not why_command_unavailable(regulation(), act)
+        },
+        {},
+    )
     for who in (
         HEAD,
         DEPUTY,
@@ -488,8 +499,8 @@ def test_a_form_of_the_sheet_is_mended_on_the_sheet(heard, at_desk, act, typed):
 
 
 def on_paper(office, kind: PaperKind = PaperKind.HEARING_PAPER) -> str:
-    drawing = Drawing(office.stand.ledger, "2024", lambda _: OfficeSettings())
-    return " ".join(" ".join(texts(drawing.paper(WantedPaper(kind, "YK-01")))).split())
+    drawing = DocumentBuilder(office.stand.ledger, "2024", lambda _: OfficeSettings())
+    return " ".join(" ".join(texts(drawing.paper(PaperRequest(kind, "YK-01")))).split())
 
 
 def test_what_stands_is_the_figure_of_the_card_at_the_decision(heard, at_desk):

@@ -10,16 +10,16 @@ import openpyxl
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.remaining_names import remaining
+from ledger.acts.correcting.remaining_names import remaining_name_notices
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.desk.forms.choices import Choices
 from ledger.importing.documents.letter_fields import suggested_fields
-from ledger.importing.documents.recognising import LETTERS, FileGlance, glance_at
+from ledger.importing.documents.recognising import LETTER_PATTERNS, FileSummary, summarise_file
 from ledger.kernel.refusals import NotAllowed
 from ledger.rulebook.regulation import regulation
 from ledger.tables import open_sheets
-from ledger.tables.questions import CHOICE
+from ledger.tables.questions import CHOICE_PREFIX
 from tests.acts.conftest import COUNCIL, HEAD, OFFICE, PAPER, STANDING, member
 from tests.desk.test_office_files import A, load, workbook
 from tests.desk.test_preview import LINES, PLACE, SOUND, Previewing
@@ -69,8 +69,8 @@ def form_of(unit, day):
     ],
 )
 def test_a_file_is_recognised_by_its_headings(text, kind):
-    glance = glance_at(open_sheets("a.csv", text.encode()), "1")
-    assert FileGlance.of(glance.written).kind == kind
+    glance = summarise_file(open_sheets("a.csv", text.encode()), "1")
+    assert FileSummary.of(glance.json).kind == kind
 
 
 def test_files_wait_in_order_and_self_scores_are_recorded_together(office, at_desk):
@@ -228,7 +228,7 @@ def test_the_answer_on_a_near_name_holds_for_the_other_waiting_files(office, at_
     clerk = dropped(at_desk(STANDING.person), a=earlier.encode(), b=rated)
     start = clerk.page
     clerk.click("Xếp loại tổ chức đảng: b")
-    key = re.search(rf'name="({CHOICE}\w+)"', clerk.page.response.text)[1]
+    key = re.search(rf'name="({CHOICE_PREFIX}\w+)"', clerk.page.response.text)[1]
     clerk.press("Trả lời và đọc lại", {key: A})
     clerk.page = start
     assert "Sổ cần hỏi" not in (shown := clerk.click("Thành tích các năm trước: a"))
@@ -354,14 +354,14 @@ COMPLAINT = "sep=;\nUBND PHƯỜNG PX01;\nSố: 61/CV-UBND;Mẫu, ngày 27 thán
 )
 def test_a_complaint_is_known_by_its_own_subject_and_no_letter_is_a_review(subject, is_complaint):
     text = f"sep=;\nTHÔN MAI;\nSố: 5/CV-TM\n{subject}\nKhối chấm Vệ sinh môi trường 53."
-    glance = glance_at(open_sheets("a.csv", text.encode()), "1")
-    assert (glance.kind, glance.by_hand) == ("", "dispute.raise" if is_complaint else "")
+    glance = summarise_file(open_sheets("a.csv", text.encode()), "1")
+    assert (glance.kind, glance.manual_act) == ("", "dispute.raise" if is_complaint else "")
 
 
 def test_a_table_whose_title_mentions_a_complaint_stays_a_table():
     title = "BẢNG TỔNG HỢP ĐIỂM (sau khi xét đơn kiến nghị về điểm)"
     text = f"sep=;\n{title}\nTiêu chí;Tự chấm;Khối chấm\nThu;55;53"
-    assert glance_at(open_sheets("a.csv", text.encode()), "1").kind == "cluster.adjust"
+    assert summarise_file(open_sheets("a.csv", text.encode()), "1").kind == "cluster.adjust"
 
 
 def test_a_letter_that_names_no_year_is_of_the_season_of_its_day(office, at_desk):
@@ -514,8 +514,8 @@ def test_a_table_is_kept_as_its_paper_unless_the_clerk_declines(office, at_desk,
     clerk.press("Ghi vào sổ")
     file = browser.ledger.journal.at(browser.recorded).facts.document.file
     assert (file and browser.ledger.file(file)[1]) == (book if keeps else None)
-    assert not [*remaining(browser.ledger, "HD", "x", ["Lê Một"])]
-    told = remaining(browser.ledger, "HD", "x", ["Đảng ủy Mẫu"])
+    assert not [*remaining_name_notices(browser.ledger, "HD", "x", ["Lê Một"])]
+    told = remaining_name_notices(browser.ledger, "HD", "x", ["Đảng ủy Mẫu"])
     assert any(says.startswith("tệp kèm sự kiện số") for says in told) is bool(keeps)
 
 
@@ -572,14 +572,14 @@ def test_the_councils_minutes_wait_until_their_disagreements_are_decided(office,
 )
 def test_a_decision_that_issues_rules_is_no_decision_on_awards(office, at_desk, subject, act):
     text = f"sep=;\nSố: 15/QĐ-UBND;\nQUYẾT ĐỊNH\n{subject}".encode()
-    assert glance_at(open_sheets("a.csv", text), "1").by_hand == act
+    assert summarise_file(open_sheets("a.csv", text), "1").manual_act == act
     clerk = dropped(at_desk(STANDING.person), a=text)
     assert ("chờ có đề nghị khen thưởng" in waiting(clerk)[0]) is (act == "award.decide-all")
     office.verified(A)
     level = regulation().awards[-1].code
     office.put("award.propose", COUNCIL, **office.of(A), level=level, document=PAPER)
     clerk.open("/")
-    page = clerk.click(f"{LETTERS[act][0].capitalize()}, điền tay: a")
+    page = clerk.click(f"{LETTER_PATTERNS[act][0].capitalize()}, điền tay: a")
     assert ("Soạn quy định" in page) is (act == "regulation.issue")
 
 

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from ledger.importing.season_files.comparing import compare_summary
+from ledger.importing.season_files.summary_comparison import compare_summary
 from ledger.questions.scoring.standings import standings
 from ledger.tables import open_sheets
 from tests.acts.conftest import OFFICE, PAPER, STANDING, member
@@ -28,7 +28,7 @@ def test_a_collective_with_a_workplace_stays_a_collective():
         "6;Trường THCS Mầu 08;Phòng Giáo dục;;Giấy khen\n"
     )
     assert [one.unit for one in found.proposals] == ["A", "B"]
-    assert found.left_out == ["Trần Thị Thử", "Lê Mẫu"]
+    assert found.skipped_persons == ["Trần Thị Thử", "Lê Mẫu"]
     assert [(fault.line, fault.says) for fault in found.faults] == [
         (6, "không rõ là tập thể hay cá nhân"),
         (7, "không rõ là đơn vị nào trong sổ cái"),
@@ -42,7 +42,7 @@ def test_every_row_of_a_list_of_proposals_is_taken_refused_or_named():
     )
     assert [one[:2] for one in found.proposals] == [("B", "LOCAL_MERIT")]
     assert [fault.line for fault in found.faults] == [3, 5, 6]
-    assert found.left_out == ["Trần Thị Thử"]
+    assert found.skipped_persons == ["Trần Thị Thử"]
     assert found.remarks == [
         "dòng 4: không đọc được số phiếu «đủ»",
         "dòng 9 ghi 05 tập thể, đọc được 2",

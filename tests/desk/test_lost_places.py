@@ -144,6 +144,7 @@ class Move(NamedTuple):
 MOVES = [Move(D, 395, (A, B, C)), Move(D, 389, (B, C)), Move(A, 365, (A,)), Move(D, 382, ())]
 
 
+@pytest.mark.rotates(parts=7)
 @pytest.mark.parametrize("stage", ["NOMINATED", "PROPOSED", "GRANTED"])
 @pytest.mark.parametrize("move", MOVES, ids=str)
 @pytest.mark.parametrize("act", [determine, decide, answer_withdrawal, correct, type_late])
@@ -264,7 +265,7 @@ def test_after_cancellations_the_lists_ask_for_the_units_that_have_the_places(of
     cancel(office, B)
     assert asked(office, HEAD, "award.nominate") == [A, C]
     form = Choices(office.stand.ledger, COUNCIL, ACTIONS["award.propose"], YEAR | {"unit": A})
-    assert form.nominated != FLAG
+    assert form.expected_award != FLAG
     for unit, level in {C: FLAG, A: MERIT}.items():
         office.put("award.nominate", HEAD, unit=unit, level=level, meeting="TK", **YEAR)
     assert not asked(office, HEAD, "award.nominate")

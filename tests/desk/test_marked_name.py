@@ -12,14 +12,14 @@ from pypdf import PdfReader
 
 from ledger.acts.act import ACTIONS, PRIVATE
 from ledger.desk.signing import letterheads, papers
-from ledger.exports.documents.drawing import WantedPaper
-from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
+from ledger.exports.documents.document_builder import PaperRequest
+from ledger.exports.documents.kinds import PROCEEDINGS_PAPERS, PaperKind
 from ledger.exports.documents.office import OfficeSettings, Particulars
-from ledger.importing.documents import KINDS
+from ledger.importing.documents import FILE_KINDS
 from ledger.importing.enrolment.unit_list import UNIT_LIST
 from ledger.importing.season_files import files as season_files
-from ledger.kernel.fields import fields_with, words_of
-from ledger.kernel.values import fold_marks
+from ledger.kernel.fields import caption_of, fields_with
+from ledger.kernel.values import fold_accents
 from ledger.tables.file_table import Layout
 from tests.acts.conftest import ADMIN, DISTRICT, HEAD, STANDING, A, member
 from tests.desk.test_erased_names import LAW
@@ -35,7 +35,7 @@ EMAIL, CHAIR, HAT = "zet.quych@example.vn", "TVHD-01", "PNV:STANDING_BODY"
 OF_PERSONS = re.compile(r"(?i)^(họ (và )?tên|người liên hệ|thư điện tử|e-?mail|(số )?điện thoại)")
 COLUMNS = {
     "unit-list": UNIT_LIST.columns,
-    **{act: kind.columns for act, kind in KINDS.items()},
+    **{act: kind.columns for act, kind in FILE_KINDS.items()},
     **{one.file: one.columns for one in vars(season_files).values() if isinstance(one, Layout)},
 }
 TABLES = {
@@ -65,7 +65,7 @@ def person_fields(model):
     labelled = (
         name
         for name, field in model.model_fields.items()
-        if (words := words_of(field)) and any(map(OF_PERSONS.match, (words.label, words.hint)))
+        if (words := caption_of(field)) and any(map(OF_PERSONS.match, (words.label, words.hint)))
     )
     return {*labelled, *fields_with(model, PRIVATE)} - {"identity_issuer"}
 
@@ -78,7 +78,7 @@ def pages(pdf):
 def is_marked(value):
     """Search a text or a file, with the parts of an archive and the pages of a PDF."""
     if not isinstance(value, bytes):
-        return "zetquych" in re.sub(r"<[^<>]*>(?=\w)|\W", "", fold_marks(str(value)))
+        return "zetquych" in re.sub(r"<[^<>]*>(?=\w)|\W", "", fold_accents(str(value)))
     if value.startswith(b"%PDF-"):
         return any(map(is_marked, pages(value)))
     if is_zipfile(BytesIO(value)):
@@ -106,7 +106,7 @@ def send_table(clerk, kind):
     marks = {c.name: EMAIL if c.name == "email" else NAME for c in columns if c.personal}
     mistyped = {name: f"x{mark}" for name, mark in marks.items()}
     rows = [[row[c.name] for c in columns] for row in (sound | mistyped, sound | marks)]
-    book = workbook([c.called for c in columns], *rows)
+    book = workbook([c.usual_heading for c in columns], *rows)
     if kind == "unit-list":
         page = clerk.send(
             f"/desk/{HAT}/unit-list?season={SEASON}", files={"file": ("a.xlsx", book)}
@@ -132,8 +132,12 @@ def send_table(clerk, kind):
 def issue_every_paper(ledger):
     drawing = papers.drawing(ledger, SEASON)
     about = {"unit": A, "cluster": "C1", "dispute": "YK", "council": "HD"}
-    wanted = [WantedPaper(k, about[k.trait.about]) for k in PaperKind if k not in OF_PROCEEDINGS]
-    wanted += drawing.of_proceedings()
+    wanted = [
+        PaperRequest(k, about[k.trait.subject_type])
+        for k in PaperKind
+        if k not in PROCEEDINGS_PAPERS
+    ]
+    wanted += drawing.proceedings_requests()
     assert {one.kind for one in wanted} == {*PaperKind}
     issuers = {A: member(A), "C1": HEAD, "HD": STANDING}
     settings = OfficeSettings(symbol="M", **dict.fromkeys(person_fields(OfficeSettings), NAME))
@@ -146,7 +150,9 @@ def issue_every_paper(ledger):
 
 def test_each_field_and_column_for_persons_is_declared_and_gets_the_mark():
     columns = [(kind, column) for kind, own in COLUMNS.items() for column in own]
-    undeclared = [(k, c.name) for k, c in columns if OF_PERSONS.match(c.called) and not c.personal]
+    undeclared = [
+        (k, c.name) for k, c in columns if OF_PERSONS.match(c.usual_heading) and not c.personal
+    ]
     assert not undeclared
     assert {COLUMNS[k] for k, column in columns if column.personal} == {COLUMNS[k] for k in TABLES}
     fields = {(name, field) for name, act in ACTIONS.items() for field in person_fields(act.body)}

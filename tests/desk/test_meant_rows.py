@@ -7,8 +7,8 @@ import openpyxl
 import pytest
 from openpyxl.styles import Font
 
-from ledger.importing.documents import KINDS, read_sheets
-from ledger.importing.season_files.comparing import compare_summary
+from ledger.importing.documents import FILE_KINDS, read_sheets
+from ledger.importing.season_files.summary_comparison import compare_summary
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables import Answers, open_sheets
 from ledger.tables.files.sheets import SheetMarks
@@ -71,7 +71,7 @@ def test_a_struck_or_hidden_row_counts_only_if_a_person_says_so(mark):
 
 def test_a_struck_row_of_a_list_is_left_out_of_its_form():
     sheets = marked([("Số văn bản", "Đơn vị"), ("45/UBND", "A"), ("46/UBND", "B")], struck="A2")
-    columns = KINDS["reprimand.forward"].columns
+    columns = FILE_KINDS["reprimand.forward"].columns
     (question,) = read_sheets(sheets, columns, Answers(), {}).questions
     table = read_sheets(sheets, columns, Answers(chosen=((question.key, "khong"),)), {})
     assert [row.text("printed") for row in table.rows(table.parts[0])] == ["46/UBND"]

@@ -4,7 +4,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.desk.forms.choices import Choices
-from ledger.importing.documents import KINDS, read_sheets
+from ledger.importing.documents import FILE_KINDS, read_sheets
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.tables import Answers, open_sheets
 from tests.acts.conftest import HEAD, PARTY, member
@@ -33,10 +33,12 @@ def fill(office):
         ]
         sheets, chosen = open_sheets("bang.xlsx", workbook(*rows, sheet="Bảng", **more)), ()
         for answer in (*answers, None):
-            table = read_sheets(sheets, KINDS[act].columns, Answers(chosen=chosen), {}, (2024,))
-            form = KINDS[act].fill(table, choices, typed if act == RATINGS else [])
+            table = read_sheets(
+                sheets, FILE_KINDS[act].columns, Answers(chosen=chosen), {}, (2024,)
+            )
+            form = FILE_KINDS[act].fill(table, choices, typed if act == RATINGS else [])
             chosen += ((table.questions[0].key, answer),) if answer else ()
-        table.name_left_out()
+        table.report_skipped_rows()
         return table, dict(form.typed)
 
     return filled

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.steps import lacks
+from ledger.acts.custom_regulations import why_command_unavailable
 from ledger.rulebook.regulation import regulation
 from tests.acts import conftest as acts
 from tests.acts.conftest import ADMIN, FIRST, PAPER, STANDING, founded
@@ -84,7 +84,9 @@ def dead_ends(page, ways_out):
 @pytest.mark.parametrize("with_unit", [False, True])
 @pytest.mark.rotates
 def test_no_form_has_a_required_field_that_is_empty_and_silent(stand, at_desk, with_unit):
-    left = {act: one for act, one in ACTIONS.items() if not lacks(regulation(), act)}
+    left = {
+        act: one for act, one in ACTIONS.items() if not why_command_unavailable(regulation(), act)
+    }
     place = f"season=2024&cluster=C1&unit={acts.HEAD_UNIT}&group=CHUNG"
     found = {}
     for who in begun(founded(stand), with_unit=with_unit):

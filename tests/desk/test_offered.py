@@ -3,10 +3,10 @@
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.partly_read import refused_besides
+from ledger.acts.partial_validation import further_errors
 from ledger.desk.drafts import forms, shared
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.open_matters import takes
+from ledger.desk.forms.open_matters import is_matter_offered
 from ledger.kernel.fields import example_of
 from tests.acts.conftest import (
     ADMIN,
@@ -55,7 +55,7 @@ def test_a_missing_field_hides_no_missing_document_or_reason_of_any_act(office):
         unread = [(name,) for name, field in fields.items() if field.is_required()]
         needed = set(action.body.model_json_schema().get("required", ())) - {n for (n,) in unread}
         if unread and needed:
-            besides = refused_besides(office.stand.ledger, act, {}, {}, unread, by=STANDING)
+            besides = further_errors(office.stand.ledger, act, {}, {}, unread, by=STANDING)
             assert besides, act
             assert {fault.path[0] for fault in besides.errors} == needed, act
 
@@ -96,9 +96,9 @@ def test_a_concluded_inspection_is_offered_for_its_remediation_and_no_second_con
     office.put("conduct.open-inspection", INSPECTORATE, **{**opened, **given, "code": "TT-01"})
     place = {**office.of(A), "inspection": "TT-01"}
     acts = ("conduct.conclude-inspection", "conduct.complete-remediation")
-    assert [takes(office.stand.ledger, act, place) for act in acts] == [True, False]
+    assert [is_matter_offered(office.stand.ledger, act, place) for act in acts] == [True, False]
     office.put(acts[0], INSPECTORATE, **given, inspection="TT-01", outcome="REMEDIATION_REQUIRED")
-    assert [takes(office.stand.ledger, act, place) for act in acts] == [False, True]
+    assert [is_matter_offered(office.stand.ledger, act, place) for act in acts] == [False, True]
 
 
 def drafts(office, by) -> list[str]:
@@ -119,7 +119,7 @@ def test_the_drafts_on_a_disagreement_go_when_it_is_decided(heard, at_desk):  # 
 def test_the_drafts_on_a_card_or_an_award_go_when_it_is_past_them(office):
     for act in ("scorecard.verify", "scorecard.determine", "award.propose"):
         typed = [("level", "CITY_FLAG")] if act == "award.propose" else []
-        forms.keep(office.stand.ledger, by=COUNCIL, act=act, place=office.of(A), typed=typed)
+        forms.save_form(office.stand.ledger, by=COUNCIL, act=act, place=office.of(A), typed=typed)
     assert len(drafts(office, COUNCIL)) == 3
     office.verified(A)
     assert sorted(drafts(office, COUNCIL)) == ["award.propose", "scorecard.determine"]

@@ -208,7 +208,7 @@ def test_a_file_that_cannot_be_read_is_refused_in_plain_words(unit, name, conten
 
 def test_a_file_that_is_too_large_is_refused_before_it_is_read(unit, monkeypatch):
     monkeypatch.setattr("api.desk.office_files.MOST_BYTES", 1000)
-    monkeypatch.setattr("api.desk.office_files._AROUND", 1000)
+    monkeypatch.setattr("api.desk.office_files._OVERHEAD_BYTES", 1000)
     assert "Tệp lớn hơn" in score(unit, b"a" * 5000, "a.csv", 422).main.text
 
 
@@ -302,7 +302,7 @@ def test_a_list_with_headings_for_awards_proposes_units_and_names_the_persons_le
     assert "2 đơn vị được đề nghị khen thưởng" in page.main.text
     assert "Cá nhân không ghi vào sổ này: Trần Thị Mẫu" in page.main.text
     check = into_form(council, page, **{"document.printed": "Tờ trình 07"})
-    (form,) = forms.waiting(council.ledger, COUNCIL.person, ["HD:COUNCIL"])
+    (form,) = forms.pending_forms(council.ledger, COUNCIL.person, ["HD:COUNCIL"])
     filled = dict(form.typed)
     rows = {v: n.removesuffix("unit") for n, v in filled.items() if n.endswith(".unit")}
     levels = {unit: filled[f"{row}level"] for unit, row in rows.items()}
@@ -424,7 +424,7 @@ def test_a_printed_table_of_criteria_is_issued_with_what_its_rows_belong_to(offi
     into_form(head, page, reason="đổi thang điểm")
     (form,) = [
         form
-        for form in forms.waiting(head.ledger, HEAD.person, ["C1"])
+        for form in forms.pending_forms(head.ledger, HEAD.person, ["C1"])
         if form.act == "criteria.issue"
     ]
     filled = dict(form.typed)

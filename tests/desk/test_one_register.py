@@ -5,28 +5,23 @@ from datetime import date
 from typing import get_args
 
 from ledger.cli.inspecting.awards import register_lines
-from ledger.cli.inspecting.wording import AnswerWords
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.cli.inspecting.wording import AnswerFormatter
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.questions.awarding.award_faults import (
     FAULT_TITLES,
     TASK_TITLES,
     awards_at_fault,
-    awards_said,
+    awards_heading,
     awards_with_tasks,
 )
-from ledger.questions.awarding.award_register import (
-    LAPSED,
-    MENDED,
-    AwardTold,
-    ContradictionTold,
-    award_register,
-)
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_views import LAPSED, MENDED, AwardTold, ContradictionTold
 from ledger.questions.awarding.loose_ends import LooseEnd
 from ledger.questions.inspecting.search import search
-from ledger.questions.owed.terms import DEBTS
+from ledger.questions.owed.debt_types import DEBTS
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.own_card import own_card
 from ledger.rulebook.awarding import ContradictionCode
@@ -46,7 +41,7 @@ def test_every_fault_is_counted_as_one_and_no_task_is():
     awards = [AwardTold(unit=A, level="L", status="GRANTED", review_flagged=True)]
     for code in {*DEBTS, *TASK_TITLES}:
         tasks = awards_with_tasks(awards, {(A, "L"): [LooseEnd(A, code, "")]})
-        heading = awards_said(awards, awards_at_fault(awards), tasks)
+        heading = awards_heading(awards, awards_at_fault(awards), tasks)
         assert heading.partition("; ")[2] == "1 trường hợp còn việc chưa xong"
 
 
@@ -60,7 +55,7 @@ def test_readers_agree_on_an_award_whose_rating_is_changed_after_it(office, at_d
         (award,), (row,) = register.awards, feed(ledger, "awards", after=seen[-1]).rows
         seen.append(ledger.journal.head()[0])
         codes = [fault.code for fault in award.faults]
-        lines = [*register_lines(AnswerWords(ledger, register, "2024"), register, whole=False)]
+        lines = [*register_lines(AnswerFormatter(ledger, register, "2024"), register, whole=False)]
         with closing(ReportKeeper(ledger, stand.service, log=None, owner=stand.owner)) as keeper:
             keeper.catch_up()
         copied = ask(stand.owner, "select breaks_rules, review_flagged from reports.awards")
@@ -108,9 +103,9 @@ def test_page_and_papers_name_the_cluster_to_which_a_unit_has_moved(office, at_d
     office.put("cluster.leave", CITY, cluster="C1", to_day=date(2024, 12, 9), **moving)
     office.put("cluster.admit", CITY, cluster="C2", from_day=date(2024, 12, 10), **moving)
     ledger = office.stand.ledger
-    drawing = Drawing(ledger, "2024", lambda _: OfficeSettings())
-    kinds = [kind for kind in PaperKind if kind.trait.about == "unit"]
-    said = [repr(drawing.paper(WantedPaper(kind, A))) for kind in kinds]
+    drawing = DocumentBuilder(ledger, "2024", lambda _: OfficeSettings())
+    kinds = [kind for kind in PaperKind if kind.trait.subject_type == "unit"]
+    said = [repr(drawing.paper(PaperRequest(kind, A))) for kind in kinds]
     said.append(at_desk(INSPECTOR.person).read(f"{SEASON}/units/{A}/scorecard").main.text)
     for text in said:
         assert ("ven sông" in text, "thi đua số 1" in text) == (True, False), text

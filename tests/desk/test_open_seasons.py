@@ -9,7 +9,7 @@ from ledger.desk.forms.next_steps import open_turns
 from ledger.kernel.values import VIETNAM
 from ledger.mail import letters
 from ledger.mail.reminders import queue_due
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 from tests.acts.conftest import (
     CITY,
     COUNCIL,
@@ -112,9 +112,9 @@ def test_the_season_of_another_council_is_not_ones_own(office):
     second_council(office)
     ledger = office.stand.ledger
     for person, season in ((STANDING.person, "2024"), (HEAD.person, "2024"), ("r-1", "2024-2")):
-        at = at_work(ledger, person, ledger.today())
+        at = work_context(ledger, person, ledger.today())
         assert (at.season, {role.seasons for role in at.roles}) == (season, {(season,)})
-    assert at_work(ledger, CITY.person, ledger.today()).roles[0].seasons == ("2024", "2024-2")
+    assert work_context(ledger, CITY.person, ledger.today()).roles[0].seasons == ("2024", "2024-2")
 
 
 def test_a_unit_that_moves_next_year_keeps_this_years_criteria(two_seasons, at_desk):
@@ -141,10 +141,10 @@ def test_the_pages_of_a_stored_form_stay_in_its_season(two_seasons, at_desk):
 def test_a_council_that_was_established_in_error_gives_no_role_to_work_in(office):
     second_council(office)
     ledger = office.stand.ledger
-    assert [role.body for role in at_work(ledger, "r-1", ledger.today()).roles] == ["HD2"]
+    assert [role.body for role in work_context(ledger, "r-1", ledger.today()).roles] == ["HD2"]
     established = ledger.journal.history("council/HD2")[0]
     office.put("event.declare-error", CITY, position=established.position, reason="nhầm")
-    assert not at_work(ledger, "r-1", ledger.today()).roles
+    assert not work_context(ledger, "r-1", ledger.today()).roles
 
 
 def test_a_closed_season_asks_for_no_review(office):

@@ -52,7 +52,7 @@ def test_a_rival_s_rating_stands_under_the_rival_s_name(office):
         ratings=[{"unit": A, "level": "GOOD", "seen": "EXCELLENT"}],
     )  # fmt: skip
     named = {
-        unit.unit: [act.rival(e) for act in unit.comparisons[0].deciding for e in act.telling]
+        unit.unit: [act.rival(e) for act in unit.comparisons[0].deciding for e in act.shown_events]
         for unit in outcome_changes(office.stand.ledger, "2024").units
     }
     assert named == {A: [""], UNITS[3]: [A]}
@@ -179,7 +179,7 @@ def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row
         ],
     )  # fmt: skip
     acts = {one.unit: one.acts[-1] for one in outcome_changes(office.stand.ledger, "2024").units}
-    named = {unit: [*map(act.rival, act.telling)] for unit, act in acts.items()}
+    named = {unit: [*map(act.rival, act.shown_events)] for unit, act in acts.items()}
     assert named == {A: [""], UNITS[3]: [A, ""]}
     page = at_desk(INSPECTOR.person).read("/seasons/2024/outcomes").main
     assert page.one("h1").text.startswith("2 đơn vị được hoặc mất")

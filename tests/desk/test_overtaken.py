@@ -60,7 +60,7 @@ def test_the_second_of_two_corrections_keeps_its_typing_and_the_first(office, un
     own = office.card(A).own
     assert (own["I.1"], own["I.3"]) == (379, 74)
     assert "Xem phụ lục" in mend(unit, sent).response.text
-    assert not forms.waiting(unit.ledger, member(A).person)
+    assert not forms.pending_forms(unit.ledger, member(A).person)
 
 
 def test_a_correction_that_is_overtaken_on_its_check_page_records_nothing(unit, sent):
@@ -71,7 +71,7 @@ def test_a_correction_that_is_overtaken_on_its_check_page_records_nothing(unit, 
     assert (unit.recorded, value(back, "lines.0.points")) == (head, "378")
     assert "380 thành 379" in notice(back)
     remove(unit, back)
-    assert not forms.waiting(unit.ledger, member(A).person)
+    assert not forms.pending_forms(unit.ledger, member(A).person)
 
 
 def test_the_correction_of_an_entry_that_was_voided_opens_and_is_removed(office, unit, sent):
@@ -81,7 +81,7 @@ def test_the_correction_of_an_entry_that_was_voided_opens_and_is_removed(office,
     assert "Đã bỏ vì ghi nhầm" in notice(back)
     assert value(unit.read(f"{back.response.url.path}?edit"), "lines.0.points") == "379"
     remove(unit, back)
-    assert not forms.waiting(unit.ledger, member(A).person)
+    assert not forms.pending_forms(unit.ledger, member(A).person)
 
 
 def test_the_second_of_two_voidings_keeps_its_reason(unit, sent):
@@ -116,7 +116,7 @@ def test_a_sheet_that_is_opened_later_says_what_changed_and_can_be_removed(offic
     assert "rà soát" in notice(sheet)
     assert value(sheet, "lines.0.points") == "377"
     remove(unit, sheet)
-    assert not forms.waiting(unit.ledger, "", [f"{A}:MEMBER"])
+    assert not forms.pending_forms(unit.ledger, "", [f"{A}:MEMBER"])
 
 
 def test_the_check_of_a_form_that_would_replace_a_newer_entry_names_it(office, unit):

@@ -51,4 +51,4 @@ def test_a_form_that_is_checked_during_its_autosave_leaves_no_draft(office, open
     route.fulfill(response=answer)
     page.click(RECORD)
     assert "Đã ghi vào sổ" in page.inner_text("h1")
-    assert not forms.waiting(office.stand.ledger, STANDING.person)
+    assert not forms.pending_forms(office.stand.ledger, STANDING.person)

@@ -6,7 +6,7 @@ from datetime import date
 from api.desk.forms.places import choose_place
 from api.pages.words import attributed_sentence, is_own_decision
 from ledger.acts.act import ACTIONS
-from ledger.acts.days import out_of_order
+from ledger.acts.days import later_dated_predecessors
 from ledger.questions.answer import event_view
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, PAPER, STANDING, A, member
 from tests.desk.mistakes import step
@@ -38,8 +38,10 @@ def test_a_verification_is_asked_about_if_its_total_was_decided_later(office):
     ).events[0]  # fmt: skip
     verified = office.put("scorecard.verify", COUNCIL, date(2024, 12, 24), **office.of(A)).events[0]
     early = verified.model_copy(update={"on": date(2024, 12, 23)})
-    assert decided.position in {r.position for r in out_of_order(office.stand.ledger, [early])}
-    assert not out_of_order(office.stand.ledger, [verified])
+    assert decided.position in {
+        r.position for r in later_dated_predecessors(office.stand.ledger, [early])
+    }
+    assert not later_dated_predecessors(office.stand.ledger, [verified])
 
 
 def test_a_head_is_not_named_for_what_others_did(office):

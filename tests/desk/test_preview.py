@@ -176,6 +176,30 @@ def test_a_row_that_is_left_out_later_leaves_the_shared_draft_and_another_file_a
     assert dict(after) == before | {"I.1": 301, "I.3": 51}
 
 
+def test_a_typed_line_that_a_file_removed_comes_back_when_the_files_row_is_left_out(
+    office, at_desk
+):
+    office.reviewing(A)
+    before = dict(office.card(A).figures(Layer.COUNCIL))
+    head = at_desk(HEAD.person)
+    sheet = f"/desk/{HEAD.body}:HEAD/seasons/2024/clusters/C1/review?criterion=I.2"
+    typing = Previewing(head, head.read(sheet))
+    (points_field,) = typing.named(".points")
+    typing.press("Lưu", {points_field: "60", points_field.replace("points", "reason"): "Nộp muộn"})
+    seen = review(
+        at_desk, ("TT", "Nội dung", f"Phường {A}"),
+        ("I.1", "Tiêu chí I.1", 301), ("I.2", "Tiêu chí I.2", before["I.2"]),
+    )  # fmt: skip
+    preview = seen.page.response.url.path
+    seen.press("Đưa vào phiếu", {"reason": "Theo quyết toán"})
+    assert "Nộp muộn" not in head.read(sheet).response.text
+    seen.open(preview)
+    seen.rule(_3="Bỏ qua")
+    seen.press("Đưa vào phiếu")
+    seen.record({"documents.0.printed": "Biên bản số 3/BB"})
+    assert dict(office.card(A).figures(Layer.COUNCIL)) == before | {"I.1": 301, "I.2": 60}
+
+
 def test_a_unit_that_is_left_out_still_begins_its_cluster_and_doubtful_cells_are_asked_about():
     def read(*rows, **said):
         raw, preview = workbook(("Tên đơn vị", "Cụm"), *rows), Preview()

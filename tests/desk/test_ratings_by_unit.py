@@ -11,7 +11,7 @@ from ledger.acts.act import ACTIONS
 from ledger.desk.drafts import forms
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.form_fields import FormField, FormRow
-from ledger.importing.documents import KINDS, read_sheets
+from ledger.importing.documents import FILE_KINDS, read_sheets
 from ledger.importing.season_files.files import LAYOUTS
 from ledger.kernel.refusals import Refused
 from ledger.tables import Answers, open_sheets, read_table
@@ -147,7 +147,7 @@ def test_what_a_table_of_criteria_lacks_is_asked_with_a_default(at_desk):
     assert (way["value"], scorer["value"]) == ("graded", "SELF")
     answers = {way["name"]: "quantitative", scorer["name"]: "HEAD"}
     into_form(head, page, reason="Đổi thang điểm", **answers)
-    (form,) = forms.waiting(head.ledger, HEAD.person, ["C1"])
+    (form,) = forms.pending_forms(head.ledger, HEAD.person, ["C1"])
     typed = dict(form.typed)
     assert [(typed[f"criteria.{n}.type"], typed[f"criteria.{n}.scored_by"]) for n in range(3)] == [
         ("quantitative", "SELF"), ("quantitative", "HEAD"), ("bonus", "HEAD"),
@@ -171,13 +171,15 @@ def test_each_upload_page_offers_a_template_that_it_reads(office, at_desk):
         assert read_table(layout, table.content).faults == []
 
 
-@pytest.mark.parametrize("act", KINDS)
+@pytest.mark.parametrize("act", FILE_KINDS)
 def test_a_template_has_the_columns_that_its_kind_of_file_needs(act, office):
     place = {"season": "2024", "cluster": "C1"}
-    table = KINDS[act].to_fill(Choices(office.stand.ledger, STANDING, ACTIONS[act], place))
+    table = FILE_KINDS[act].blank_template(
+        Choices(office.stand.ledger, STANDING, ACTIONS[act], place)
+    )
     sheets = open_sheets("mau.xlsx", workbook([c.name for c in table.columns], *table.rows))
     of_units = ("points",) if act in {"cluster.adjust", "cluster.verify-scores"} else ()
-    assert read_sheets(sheets, KINDS[act].columns, Answers(), {}).missing == of_units
+    assert read_sheets(sheets, FILE_KINDS[act].columns, Answers(), {}).missing == of_units
     assert table.rows or act not in {ACT, "cluster.submit-scores"}
 
 

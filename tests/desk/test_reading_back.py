@@ -6,12 +6,12 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.desk.forms.filled import body_of
-from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.form_fields import FormInput
+from ledger.desk.forms.request_body import body_of
 from ledger.desk.regulation_drafts import entries
 from ledger.kernel.json_input import FaultyInput, parse_strictly
 from ledger.kernel.values import Day, Points, Value, viet, viet_day, viet_moment, viet_whole
-from ledger.questions.cuts import day_written, moment
+from ledger.questions.cuts import parse_day, parse_moment
 from ledger.tables import cells
 from ledger.tables.answers import Answers
 
@@ -25,7 +25,7 @@ class Line(Value):
 
 
 def from_form(**typed: str) -> Line:
-    return parse_strictly(Line, json.dumps(body_of(Line, Filled([*typed.items()]))))
+    return parse_strictly(Line, json.dumps(body_of(Line, FormInput([*typed.items()]))))
 
 
 @pytest.mark.parametrize("printer", [viet, viet_whole])
@@ -53,10 +53,10 @@ def test_a_file_of_acts_may_have_the_printed_minus_sign(printed, figure, escaped
 
 @pytest.mark.parametrize("printed", [viet_day(DAY), "ngày 05/02/2025", "ngày 05 tháng 02 năm 2025"])
 def test_a_day_is_read_as_pages_and_papers_print_it(printed):
-    assert from_form(on=printed).on == day_written(printed) == entries._day(printed) == DAY
+    assert from_form(on=printed).on == parse_day(printed) == entries._day(printed) == DAY
     assert cells.a_day(printed) == DAY
 
 
 def test_a_printed_instant_includes_what_was_recorded_in_its_second():
     at = datetime(2024, 12, 20, 3, 4, 5, 600, tzinfo=UTC)
-    assert moment(viet_moment(at)) == at.replace(microsecond=999_999)
+    assert parse_moment(viet_moment(at)) == at.replace(microsecond=999_999)

@@ -150,7 +150,9 @@ def test_a_regulation_of_100_points_with_three_awards_by_place(ledger, open_page
     page.goto("/")
     assert "Theo «Quy chế thi đua phường An Hòa năm 2026»" in page.inner_text("main")
 
-    (season,) = ledger.regulations.adopting((rules := ledger.regulations.adoptable()[-1]).id)
+    (season,) = ledger.regulations.seasons_adopting(
+        (rules := ledger.regulations.adoptable()[-1]).id
+    )
     assert season.regulations[0].from_day == date(2026, 1, 1)
     assert rules.scale.total == Decimal(100)
     assert [(a.name, a.places) for a in rules.awards if a.by_place] == [*AWARDS]

@@ -8,7 +8,7 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.rehearsal import NotRehearsed, record_as_seen, rehearse
+from ledger.acts.rehearsal import NoPreview, record_as_seen, rehearse
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.demo import seed, steps
 from ledger.journal.journal import Mandate
@@ -70,7 +70,7 @@ def test_only_beginning_the_log_is_not_rehearsed():
         and records_by_itself(function)
     }
     # The last two are no acts: commands run them, on the machine of the database.
-    assert writing == {"begin_log", "recover", "begin_by_itself"}
+    assert writing == {"begin_log", "recover", "begin_log_at_startup"}
     assert ACTIONS["log.begin"].function.__name__ == "begin_log"
 
 
@@ -83,6 +83,6 @@ def test_beginning_the_log_records_nothing_when_it_is_tried(stand):
         lambda r: r.grant("PNV", Role.ADMIN, from_day=date(2024, 1, 1)),
         under=Mandate(by=admin, on=date(2024, 1, 1)),
     )
-    with pytest.raises(NotRehearsed):
+    with pytest.raises(NoPreview):
         rehearse(stand.ledger, "log.begin", {}, action.body(), by=admin)
     assert stand.journal.head()[0] == 1

@@ -7,7 +7,7 @@ from typing import get_args
 import pytest
 from starlette.testclient import TestClient
 
-from api.desk.disagreements.onward import steps_of
+from api.desk.disagreements.next_steps import dispute_step_links
 from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute, Kind
@@ -16,14 +16,14 @@ from ledger.audit.evidence.bundle import bundle
 from ledger.desk.forms.choices import Choices
 from ledger.desk.signing.paper_drafts import rehearse_draft
 from ledger.desk.signing.papers import drawing
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.document_builder import PaperRequest
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.inspection.signals.query import signals
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.award_candidates import candidates
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.disagreements.dispute_list import disputes
-from ledger.questions.disagreements.disputed import referrals
+from ledger.questions.disagreements.disputed_facts import referrals
 from ledger.questions.disagreements.hearing_sheet import hearing_sheet
 from ledger.questions.disagreements.remedies import REMEDIES
 from ledger.questions.inspecting.overrides import overrides_in
@@ -229,7 +229,7 @@ def test_an_overtaken_nominee_is_a_task_and_no_longer_preset(office):
         ballot = Choices(ledger, STANDING, ACTIONS["award.record-ballot"], YEAR)
         rows = candidates(ledger, "2024", "C1", award_register(ledger, "2024"))
         proposed = {row.unit: row.suggested_award(ballot.rules) for row in rows}
-        return ballot.without_ballot(FLAG), proposed[A]
+        return ballot.units_awaiting_ballot(FLAG), proposed[A]
 
     assert presets() == ([A], FLAG)
     assert overtake(office) == [(A, FLAG), (B, MERIT)]
@@ -238,7 +238,7 @@ def test_an_overtaken_nominee_is_a_task_and_no_longer_preset(office):
     obey(office)
     assert presets() == ([C], MERIT)
     ballot = Choices(ledger, STANDING, ACTIONS["award.record-ballot"], YEAR)
-    assert ballot.without_ballot(MERIT) == [A]
+    assert ballot.units_awaiting_ballot(MERIT) == [A]
     assert not faults(office)
 
 
@@ -341,7 +341,7 @@ def test_lists_reports_and_like_cases_word_an_acceptance_in_part_as_the_decision
     office.put("dispute.raise", member(A), cluster="C1", code="YK-02", **claim, **YEAR)
     clerk = Clerk(TestClient(office.app))
     clerk.client.cookies.set("thidua-session", sessions.begin(ledger, COUNCIL.person))
-    texts = [repr(drawing(ledger, "2024").paper(WantedPaper(PERIODIC_REPORTS[1], "C1")))]
+    texts = [repr(drawing(ledger, "2024").paper(PaperRequest(PERIODIC_REPORTS[1], "C1")))]
     for path in ("/seasons/2024/disputes", "/seasons/2024/disputes/YK-02/hearing"):
         clerk.open(path)
         texts.append(clerk.page.main.text)
@@ -506,12 +506,12 @@ def test_the_council_may_give_the_nominee_another_award(office):
     assert f"Thôi suy tôn Cờ thi đua Thành phố đối với {A}. Chuyển {A} sang xét Bằng khen" in paper
 
     def preset():
-        return Choices(ledger, COUNCIL, ACTIONS["award.propose"], YEAR | {"unit": A}).nominated
+        return Choices(ledger, COUNCIL, ACTIONS["award.propose"], YEAR | {"unit": A}).expected_award
 
     assert preset() != FLAG
-    assert A not in Choices(ledger, STANDING, ACTIONS["award.record-ballot"], YEAR).without_ballot(
-        FLAG
-    )
+    assert A not in Choices(
+        ledger, STANDING, ACTIONS["award.record-ballot"], YEAR
+    ).units_awaiting_ballot(FLAG)
     [debt] = office.owed(code="REFERRED")
     office.follow(debt, HEAD, "award.nominate")
     assert (award(office, A).nominated, preset()) == (MERIT, MERIT)
@@ -543,7 +543,9 @@ def test_a_decision_orders_a_notice_only_if_the_regulation_asks_for_one(office, 
 def test_the_way_to_a_settlement_says_that_a_locked_card_keeps_its_points(office):
     given = {"cluster": "C1", "code": "YK-01", "reason": "Xét lại", **CASES["SCORE"].about}
     office.put("dispute.raise", member(C), **given, **YEAR)
-    steps, _ = steps_of(office.stand.ledger, HEAD.person, None, "2024", sheet(office).matter)
+    steps, _ = dispute_step_links(
+        office.stand.ledger, HEAD.person, None, "2024", sheet(office).matter
+    )
     [says] = (says for says, form in steps if "dispute.settle" in form)
     assert says.endswith("(phiếu đã khóa, không đổi được điểm)")
     agreed = {"outcome": "Đã thống nhất", "documents": [PAPER], **YK}
@@ -618,7 +620,7 @@ def test_a_ruling_that_chooses_no_unit_is_left_to_the_standing_body(office, kind
     assert "3. Cụ thể: Đã xem hồ sơ." in on_paper(office, PaperKind.DISPUTE_DECISION)
     [debt] = office.owed()
     form = Choices(office.stand.ledger, COUNCIL, ACTIONS["award.propose"], YEAR | {"unit": B})
-    assert form.nominated == ("" if kind == "NOMINATION" else MERIT)
+    assert form.expected_award == ("" if kind == "NOMINATION" else MERIT)
     office.follow(debt, STANDING, "dispute.state-position")
 
 

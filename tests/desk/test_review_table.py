@@ -12,17 +12,17 @@ from api.pages.scoring.unit_course import course_of
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Layer, Scorecard
-from ledger.aggregates.scorecard.joint_changes import head_alone
-from ledger.desk.forms.days import with_paper_day
+from ledger.aggregates.scorecard.joint_changes import head_only_changes
+from ledger.desk.forms.effective_dates import with_paper_day
 from ledger.kernel.refusals import NotAllowed, Refused
-from ledger.projections.papers import every_paper
+from ledger.projections.cited_documents import every_paper
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
-from ledger.tables.candidates import NO
+from ledger.tables.choice_questions import NO
 from tests.acts.conftest import (
     COUNCIL,
     DEPUTY,
@@ -335,7 +335,7 @@ def costs(ward):
     """Return what each paper costs for certain, None if it is unapplied; then the unit's total."""
     papers = reprimands(ward.stand.ledger, SEASON).papers
     assert all(p.points_least == p.points_most and not p.repeated for p in papers)
-    total = ward.stand.ledger.state(Scorecard, SEASON, A).sum(Layer.AGREED)[0]
+    total = ward.stand.ledger.state(Scorecard, SEASON, A).total_and_missing(Layer.AGREED)[0]
     return [*(None if p.state == "UNAPPLIED" else p.points_lost for p in papers), total]
 
 
@@ -444,7 +444,7 @@ def test_a_rows_note_gives_each_paper_the_line_that_fell_by_its_amount(ward, at_
     )
     record(seen, {})
     papers = reprimands(ward.stand.ledger, SEASON).papers
-    assert [p.cost for p in papers] == ["trừ 5 điểm ở tiêu chí 2", "trừ 2 điểm ở tiêu chí 1"]
+    assert [p.cost_text for p in papers] == ["trừ 5 điểm ở tiêu chí 2", "trừ 2 điểm ở tiêu chí 1"]
 
 
 def test_a_rows_note_does_not_charge_another_cut_to_an_applied_paper(stand, office, at_desk):
@@ -751,7 +751,7 @@ def test_only_minutes_that_the_head_did_not_enter_spare_the_deputy(ward, by):
     given = {"documents": [paper]} if by is HEAD else {"on_behalf_of": HEAD_UNIT, "source": paper}
     given |= {"lines": [line], "table": [row | {"unit": A}]}
     ward.put("cluster.adjust", by, date(2026, 12, 3), **C1, **WHY, **given)
-    assert bool(head_alone(past(ward, A))[0]) is (by is HEAD)
+    assert bool(head_only_changes(past(ward, A))[0]) is (by is HEAD)
 
 
 def test_minutes_ask_for_a_reason_leave_the_list_and_do_not_undo_the_council(ward, at_desk):

@@ -7,7 +7,7 @@ from openpyxl import load_workbook
 from starlette.testclient import TestClient
 
 from ledger.accounts import sessions
-from ledger.demo.directory import write
+from ledger.demo.season_files import write
 from tests.acts.conftest import ADMIN, FIRST, STANDING, founded
 from tests.desk.test_recording import Browser
 from tests.pages.conftest import application

@@ -62,8 +62,8 @@ def test_people_end_their_own_sessions_and_nobody_elses(ledger):
     (listed,) = sessions.open_sessions(ledger, "p-01")
     (other,) = sessions.open_sessions(ledger, "p-02")
     assert (listed.person, listed.browser) == ("p-01", "Firefox")
-    assert not sessions.end_marked(ledger, other.mark, "p-01")
-    assert sessions.end_marked(ledger, listed.mark, "p-01")
+    assert not sessions.end_by_mark(ledger, other.mark, "p-01")
+    assert sessions.end_by_mark(ledger, listed.mark, "p-01")
     assert [sessions.person_of(ledger, s) for s in (mine, theirs)] == [None, "p-02"]
-    assert sessions.end_marked(ledger, other.mark)
+    assert sessions.end_by_mark(ledger, other.mark)
     assert sessions.open_sessions(ledger) == []

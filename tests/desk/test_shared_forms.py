@@ -5,7 +5,7 @@ import threading
 import psycopg
 import pytest
 
-from api.desk.forms.trying import body_from, try_form
+from api.desk.forms.form_trials import body_from, try_form
 from ledger.acts.rehearsal import record_as_seen
 from ledger.desk.drafts import forms, shared, uploads
 from ledger.kernel.refusals import Conflict
@@ -50,7 +50,7 @@ def confirmed(ledger):
     def record():
         return record_as_seen(
             ledger, form.act, form.place, body_from(form, form.typed, ()),
-            by=ME, command=form.command, marks=seen.marks, extra_writes=forms.recording(form),
+            by=ME, command=form.command, marks=seen.marks, extra_writes=forms.recording_writes(form),
         )  # fmt: skip
 
     return form, record
@@ -63,20 +63,20 @@ def test_a_form_that_a_colleague_saves_before_it_is_recorded_is_not_recorded(led
     with pytest.raises(Conflict, match="phiếu vừa được sửa"):
         record()
     assert ledger.journal.head() == head
-    (waiting,) = forms.waiting(ledger, "", [f"{A}:MEMBER"])
+    (waiting,) = forms.pending_forms(ledger, "", [f"{A}:MEMBER"])
     assert dict(waiting.typed)["lines.0.points"] == "1"
 
 
 def test_what_a_colleague_saves_after_it_was_recorded_goes_into_a_new_form(ledger, confirmed):
     form, record = confirmed
     record()
-    assert forms.waiting(ledger, "", [f"{A}:MEMBER"]) == []
+    assert forms.pending_forms(ledger, "", [f"{A}:MEMBER"]) == []
     late = save(ledger, COLLEAGUE, ("lines.0.points", "1"), page="p2", seen=1, form=form.id)
     assert late.id != form.id
     assert dict(late.typed)["lines.0.points"] == "1"
     save(ledger, ME, ("lines.0.points", "2"), page="p1", seen=1, form=form.id)
-    (twice,) = [one for one in shared.typed_twice(ledger, late) if one.field == "lines.0.points"]
-    assert (twice.typed, twice.over) == ("2", "1")  # neither saw the other's text
+    (twice,) = [one for one in shared.edit_conflicts(ledger, late) if one.field == "lines.0.points"]
+    assert (twice.text, twice.overwritten_text) == ("2", "1")  # neither saw the other's text
 
 
 def test_recording_waits_for_a_save_that_is_under_way(stand, ledger, confirmed):
@@ -106,9 +106,13 @@ def test_recording_waits_for_a_save_that_is_under_way(stand, ledger, confirmed):
 
 def test_a_file_that_comes_after_a_form_was_confirmed_has_to_be_seen_too(ledger, confirmed):
     form, record = confirmed
-    assert uploads.keep(ledger, form, "lines.0.evidence.0.upload", "a.txt", "text/plain", b"a")
+    assert uploads.store_upload(
+        ledger, form, "lines.0.evidence.0.upload", "a.txt", "text/plain", b"a"
+    )
     with pytest.raises(Conflict):
         record()
     again = forms.form(ledger, form.id, "", [f"{A}:MEMBER"])
-    forms.recorded(ledger, again, 1)
-    assert not uploads.keep(ledger, form, "lines.0.evidence.0.upload", "a.txt", "text/plain", b"a")
+    forms.mark_recorded(ledger, again, 1)
+    assert not uploads.store_upload(
+        ledger, form, "lines.0.evidence.0.upload", "a.txt", "text/plain", b"a"
+    )

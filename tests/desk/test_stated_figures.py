@@ -120,7 +120,7 @@ def test_a_review_by_group_minutes_in_prose_and_a_ruling_need_no_answer(stand, o
         assert seen.press("Ghi vào sổ", ticked(seen)).startswith("Đã ghi vào sổ")
     cards = {unit: stand.ledger.state(Scorecard, SEASON, unit) for unit in VILLAGES}
     for unit, (_, total) in VILLAGES.items():
-        assert cards[unit].sum(Layer.AGREED)[0] == Decimal(total), unit
+        assert cards[unit].total_and_missing(Layer.AGREED)[0] == Decimal(total), unit
         assert cards[unit].stage is CardStage.AGREED
     moves = [
         stand.journal.at(r.position).facts
@@ -155,7 +155,7 @@ def ticked(seen):
 
 
 def total_of(ward, unit="GAO"):
-    return ward.stand.ledger.state(Scorecard, SEASON, unit).sum(Layer.COUNCIL)[0]
+    return ward.stand.ledger.state(Scorecard, SEASON, unit).total_and_missing(Layer.COUNCIL)[0]
 
 
 def by_group(ward, *figures, **answers):
@@ -406,7 +406,7 @@ def test_the_summary_speaks_once_of_the_groups_differences(stand, office, at_des
 def test_a_deduction_without_a_note_is_preset_for_the_waiting_letter(stand, office, at_desk):
     ward = block(stand, at_desk, RULES)
     card = stand.ledger.state(Scorecard, SEASON, "MOI")
-    total = card.sum(Layer.SELF)[0] - 1
+    total = card.total_and_missing(Layer.SELF)[0] - 1
     own = card.figures(Layer.SELF)
     groups = [
         sum(n for c, n in own.items() if c.split(".")[0] == g)

@@ -15,7 +15,7 @@ from api.app import create_app
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import BrowserSessions
 from ledger.acts.act import ACTIONS
-from ledger.acts.overrulings import noting_rulings
+from ledger.acts.overrulings import acts_recording_rulings
 from ledger.acts.series import ActSeries
 from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Scorecard
@@ -27,7 +27,7 @@ from ledger.kernel.events import standing
 from ledger.kernel.refusals import Conflict
 from ledger.operations.first_start.address import new_address
 from ledger.rulebook.regulation import SHIPPED, regulation
-from ledger.tables.candidates import NO
+from ledger.tables.choice_questions import NO
 from tests.acts.conftest import STANDING, member
 from tests.audit.evidence.published import Log
 from tests.demo.whole import demo_application, whole_demo
@@ -145,7 +145,7 @@ def test_a_summary_becomes_a_season_once_its_sum_is_settled(clerk, stand, tmp_pa
         ("self-score-submitted", "16/11", unit),
         *((step, "25/11", "TO-DAN-PHO-SO-1") for step in by_head),
     ]
-    assert clerk.card(unit).sum(Layer.REVIEW)[0] == 95
+    assert clerk.card(unit).total_and_missing(Layer.REVIEW)[0] == 95
     journal = clerk.ledger.journal
     events = journal.with_its_act(journal.at(head + 1))
     assert len(events) == clerk.recorded - head
@@ -215,7 +215,10 @@ def test_a_later_version_is_an_adjustment_or_a_correction_as_the_clerk_says(cler
     assert "Gõ nhầm" in clerk.open(f"/seasons/2026/units/{SEN}/scorecard")
     mend(clerk, TOTALS.format(95, 93))
     assert clerk.steps() == first
-    assert [clerk.card().sum(layer)[0] for layer in (Layer.SELF, Layer.REVIEW)] == [95, 93]
+    assert [clerk.card().total_and_missing(layer)[0] for layer in (Layer.SELF, Layer.REVIEW)] == [
+        95,
+        93,
+    ]
     assert clerk.card("TRUONG-SON-CA").version == untouched
 
 
@@ -229,7 +232,7 @@ def test_corrections_are_not_recorded_at_other_positions_than_planned(clerk):
         document=wrong.facts.document, corrects={"position": wrong.position, "reason": "Gõ nhầm"},
     )  # fmt: skip
     clerk.ledger.journal.record(
-        [replace(*noting_rulings(wrong.by, ["Việc khác"]), caused_by=None)],
+        [replace(*acts_recording_rulings(wrong.by, ["Việc khác"]), caused_by=None)],
         under=Mandate(by=wrong.by, on=wrong.on),
     )
     with pytest.raises(Conflict, match="vừa có việc mới"):
@@ -246,7 +249,7 @@ def test_a_near_name_is_asked_and_a_unit_without_a_self_score_needs_a_reason(cle
     clerk.enter(LATER | {"keep-missing": "Mới thành lập"})
     assert len(clerk.ledger.journal.streams("unit/")) == 3
     assert clerk.steps("TRAM-Y-TE")[0][0] == "self-score-missing"
-    assert clerk.card("TRAM-Y-TE").sum(Layer.REVIEW)[0] == 80
+    assert clerk.card("TRAM-Y-TE").total_and_missing(Layer.REVIEW)[0] == 80
 
 
 def test_nothing_is_recorded_that_the_preview_did_not_show(clerk):
@@ -270,7 +273,7 @@ def test_a_table_with_one_total_is_a_review_without_self_scores(clerk):
     assert clerk.asked == {"year", "rules", "headless", "review", "issuer"}
     shown = clerk.enter(RULES | REVIEW | {"keep-headless": "1", "keep-issuer": "-"})
     assert "chấm lại" not in shown.lower()
-    assert (clerk.card().stage, clerk.card().sum(Layer.REVIEW)[0]) == ("REVIEWED", 93)
+    assert (clerk.card().stage, clerk.card().total_and_missing(Layer.REVIEW)[0]) == ("REVIEWED", 93)
     assert "chờ thẩm định" in clerk.page.main.text
     assert "Thẩm định điểm" in clerk.open("/")
     assert "điểm thưởng" not in clerk.open(f"/seasons/2026/units/{SEN}/scorecard")
@@ -279,14 +282,14 @@ def test_a_table_with_one_total_is_a_review_without_self_scores(clerk):
     assert "chính đơn vị" not in clerk.open(f"/events/{entered.position}")
     steps = clerk.steps()
     assert "không có bước tự chấm" in mend(clerk, TOTALS.format(96, 94).rpartition("\n")[0])
-    assert (clerk.steps(), clerk.card().sum(Layer.REVIEW)[0]) == (steps, 94)
+    assert (clerk.steps(), clerk.card().total_and_missing(Layer.REVIEW)[0]) == (steps, 94)
 
     clerk.ledger.today = lambda: date(2027, 12, 26)
     clerk.keep("NĂM 2027;;\nĐơn vị;Tổng điểm (100 điểm);Xếp thứ\nTrường Hoa Sen;91;1")
     assert clerk.asked == {"review", "issuer"}
     clerk.press("Kiểm tra", {"keep-review": "Bảng điểm ngày 01/12/2027", "keep-issuer": "-"})
     clerk.press("Ghi vào sổ")
-    assert clerk.ledger.state(Scorecard, "2027", SEN).sum(Layer.REVIEW)[0] == 91
+    assert clerk.ledger.state(Scorecard, "2027", SEN).total_and_missing(Layer.REVIEW)[0] == 91
 
 
 def test_totals_are_not_spread_over_the_criteria_of_a_season_and_only_the_clerk_keeps(
@@ -323,7 +326,7 @@ def test_what_cannot_be_kept_truly_is_refused_or_left_out(clerk):
     clerk.keep(f"{title}{headings}\nTrường Hoa Sen;Khối trường học;95;93;90;90")
     said = {"keep-scale": "100", "keep-reason": "Theo hồ sơ", "keep-issuer": "-"}
     assert "Các cột «Hội đồng chấm», «Tổng điểm»" in clerk.enter(RULES | OWN | REVIEW | said)
-    assert clerk.card().sum(Layer.REVIEW)[0] == 93
+    assert clerk.card().total_and_missing(Layer.REVIEW)[0] == 93
 
 
 @pytest.mark.parametrize("shipped", sorted(SHIPPED))
@@ -332,7 +335,7 @@ def test_a_table_is_kept_under_a_shipped_regulation(clerk, shipped):
     clerk.press(KEEP, {"regulation": regulation(shipped).title})
     shown = clerk.enter(OWN | REVIEW | HEAD | {"keep-reason": "Theo hồ sơ"})
     assert regulation(shipped).title in shown
-    assert clerk.card().sum(Layer.REVIEW)[0] == 930
+    assert clerk.card().total_and_missing(Layer.REVIEW)[0] == 930
 
 
 def test_a_table_of_another_scale_gets_a_regulation_of_its_own(clerk):
@@ -340,7 +343,7 @@ def test_a_table_of_another_scale_gets_a_regulation_of_its_own(clerk):
     assert "mở một năm riêng" in clerk.press(KEEP, {"regulation": regulation().title})
     clerk.press("Kiểm tra", {"keep-apart": "1"})
     clerk.enter(RULES | OWN | REVIEW | HEAD | {"keep-scale": "100", "keep-issuer": "-"})
-    assert clerk.card().sum(Layer.REVIEW)[0] == 96
+    assert clerk.card().total_and_missing(Layer.REVIEW)[0] == 96
 
 
 def test_every_click_of_a_double_click_leads_to_the_season_which_is_recorded_once(clerk):
@@ -356,7 +359,9 @@ def test_every_click_of_a_double_click_leads_to_the_season_which_is_recorded_onc
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "how", [{"trial": True, "barred": "như trong Compose"}, {}], ids=["open to all", "local"]
+    "how",
+    [{"is_open_to_all": True, "barred_reason": "như trong Compose"}, {}],
+    ids=["open to all", "local"],
 )
 def test_a_table_that_a_visitor_keeps_does_not_end_the_demo(postgres, template, how):
     with whole_demo(postgres, template) as ledger:

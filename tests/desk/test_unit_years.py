@@ -8,7 +8,7 @@ from random import Random
 import openpyxl
 import pytest
 
-from ledger.acts.correcting.falling import falling
+from ledger.acts.correcting.void_cascade import find_void_cascade
 from ledger.exports.workbooks.unit_years import years_workbook
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.questions.awarding.unit_years import unit_years
@@ -104,7 +104,7 @@ def test_taking_back_a_cancellation_names_the_grade_that_took_its_place(office):
     first = record(office, line(kind="GRADE", name="Tốt")).position
     cancelled = office.put("results.cancel", STANDING, result=first, document=PAPER).position
     second = record(office, line(kind="GRADE", name="Khá")).position
-    assert [*falling(office.stand.ledger, cancelled, "DEPENDENT").staying] == [second]
+    assert [*find_void_cascade(office.stand.ledger, cancelled, "DEPENDENT").still_valid] == [second]
 
 
 def test_a_year_without_news_is_unknown_and_differs_from_one_without_awards(office):

@@ -61,7 +61,7 @@ def decided(ward):
 
 def test_the_unit_is_ranked_verified_and_rewarded_without_a_self_score(stand, office, at_desk):
     ward, ledger = scored(stand), stand.ledger
-    assert (card(ward, A).own, card(ward, A).sum(Layer.COUNCIL)[0]) == ({}, 93)
+    assert (card(ward, A).own, card(ward, A).total_and_missing(Layer.COUNCIL)[0]) == ({}, 93)
     first = standings(ledger, SEASON, "C1").rows[0]
     assert (first.unit, first.rank, first.own, first.review, first.council) == (A, 1, None, 93, 93)
     explained = explanation(ledger, SEASON, A)
@@ -113,7 +113,7 @@ def test_only_a_unit_recorded_as_having_sent_nothing_is_scored_in_its_place(stan
 def test_the_events_page_does_not_call_the_clusters_points_a_self_score(stand, office, at_desk):
     first = next(r for r in card(scored(stand), A).past if getattr(r.facts, "unsent", None))
     page = at_desk(STANDING.person).read(f"/events/{first.position}").main.text
-    assert first.facts.called_in_short == "chấm điểm ban đầu"
+    assert first.facts.short_label == "chấm điểm ban đầu"
     assert "Người chấm theo bộ tiêu chí" in page
     assert "Gửi điểm tự chấm" not in page
 

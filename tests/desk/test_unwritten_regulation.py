@@ -19,7 +19,7 @@ def test_a_template_is_taken_without_number_day_or_file(office, at_desk, example
     issued = browser.ledger.journal.at(browser.recorded)
     paper = issued.facts.document
     assert (paper.number, paper.date, paper.file) == (None, None, None)
-    assert issued.facts.stand_ins == {"document"}
+    assert issued.facts.placeholder_fields == {"document"}
     rules = browser.ledger.regulations.by_id(issued.stream.rpartition("/")[2])
     assert legal_basis(rules) == [
         "Căn cứ «Quy chế mẫu» (tạm dùng theo mẫu, cơ quan chưa có văn bản);"

@@ -11,7 +11,7 @@ from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.desk.forms.choices import Choices
-from ledger.importing.documents.recognising import glance_at
+from ledger.importing.documents.recognising import summarise_file
 from ledger.inspection.signals.query import signals
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef
@@ -22,7 +22,7 @@ from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
-from ledger.tables.candidates import NO
+from ledger.tables.choice_questions import NO
 from ledger.tables.files.opening import open_sheets
 from tests import tan_khe
 from tests.acts.conftest import ADMIN, CITY, COUNCIL, HEAD, OFFICE, PAPER, STANDING, UNITS, actor
@@ -77,7 +77,7 @@ def card(ward, unit):
 
 def totals(ward):
     cards = (card(ward, unit) for unit in (A, B, C))
-    return [(one.sum(Layer.COUNCIL)[0], one.stage == "VERIFIED") for one in cards]
+    return [(one.total_and_missing(Layer.COUNCIL)[0], one.stage == "VERIFIED") for one in cards]
 
 
 def line(unit, to="28", seen="30"):
@@ -105,6 +105,18 @@ def record(seen, typed=()):
     assert checked.startswith("Kiểm tra trước khi ghi"), checked
     assert seen.press("Ghi vào sổ").startswith("Đã ghi vào sổ")
     return checked
+
+
+@pytest.mark.parametrize("total", ["0", "1"])
+def test_a_unit_without_a_verified_total_is_postponed_for_that_reason(
+    stand, office, at_desk, total
+):
+    ward = under(stand, RULES.replace("AGREED", "false"), HUNDRED)
+    lines = [{"unit": unit, **line} for unit in (A, B) for line in points(total, "0")]
+    ward.put("cluster.submit-scores", STANDING, REVIEWED_ON, lines=lines, **C1)
+    ward.put("cluster.complete-reviews", HEAD, REVIEWED_ON, opening=True, **C1)
+    seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", total), (2, f"Phường {B}", total, total))
+    assert f"Chưa ghi Phường {A}: bảng không có điểm thẩm định" in seen.page.main.text
 
 
 @pytest.mark.parametrize("agreed", [True, False])
@@ -265,7 +277,7 @@ def test_the_paper_of_a_finished_review_is_not_proposed_for_a_later_change(stand
     entered = {"on_behalf_of": HEAD.body, "source": PAPER, **C1}
     for step, is_proposed in (("open-reviews", True), ("complete-reviews", False)):
         ward.put(f"cluster.{step}", STANDING, **entered)
-        likely = Choices(stand.ledger, STANDING, ACTIONS["cluster.adjust"], C1).likely_entry
+        likely = Choices(stand.ledger, STANDING, ACTIONS["cluster.adjust"], C1).clerk_defaults
         assert bool(likely["source.printed"]) is is_proposed
 
 
@@ -281,12 +293,12 @@ def test_the_paper_of_a_finished_review_is_not_proposed_for_a_later_change(stand
 )
 def test_a_verification_is_told_from_a_review(issuer, columns, act):
     book = workbook((issuer,), ("TT", "Đơn vị", *columns), (1, "Trường Hoa Sen", 80, 78))
-    assert glance_at(open_sheets("a.xlsx", book), "").kind == act
+    assert summarise_file(open_sheets("a.xlsx", book), "").kind == act
 
 
 def test_a_report_without_a_table_leads_to_the_form():
     book = workbook(*HEAD_OF_PAPER[:3], ("BÁO CÁO",), ("Kết quả thẩm định điểm thi đua năm 2026",))
-    assert glance_at(open_sheets("a.xlsx", book), "").by_hand == VERIFY
+    assert summarise_file(open_sheets("a.xlsx", book), "").manual_act == VERIFY
 
 
 def test_a_report_on_two_blocks_gives_each_line_its_own_criteria_and_letter(postgres, template):

@@ -22,7 +22,7 @@ def test_the_findings_that_a_load_of_files_will_cause_are_shown_before_it(clerk,
     assert findings
     names = names_now(clerk.ledger)
     for finding in findings:
-        parts = [names.within(part) for part in re.split("[()]", finding.says)]
+        parts = [names.replace_codes(part) for part in re.split("[()]", finding.says)]
         assert any(all(part in item.text for part in parts) for item in shown), finding.says
     assert len(shown) < len(findings)  # what several units owe is said once
-    assert all(names.within(item.text) == item.text for item in shown)  # no codes
+    assert all(names.replace_codes(item.text) == item.text for item in shown)  # no codes

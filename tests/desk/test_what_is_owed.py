@@ -16,10 +16,10 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import Outcome
 from ledger.aggregates.complaint import ComplaintStage, Effect
 from ledger.aggregates.dispute import Dispute, Kind
-from ledger.aggregates.dispute.terms import OUTSIDE_FACTS, UNREFERRED
+from ledger.aggregates.dispute.terms import DISPUTABLE_EXTERNAL_TOPICS, UNREFERRED
 from ledger.aggregates.scorecard import Layer
 from ledger.desk.signing import papers
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.document_builder import PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Refused
@@ -120,7 +120,7 @@ def points(office, criterion="I.3"):
 
 
 def holds_flag(office):
-    return office.stand.ledger.state(Award, "2024", A).granted("CITY_FLAG")
+    return office.stand.ledger.state(Award, "2024", A).is_granted("CITY_FLAG")
 
 
 # Disagreements
@@ -233,7 +233,7 @@ def subject(office, matter):
     """Record what a matter is about, and return how a disagreement names it."""
     for record in ROWS[matter].after:
         record(office)
-    if matter not in OUTSIDE_FACTS:
+    if matter not in DISPUTABLE_EXTERNAL_TOPICS:
         return {"kind": matter, **(ROWS[matter].about or {})}
     streams = office.stand.journal.below(f"{matter.partition('.')[0]}/").values()
     [fact] = [r for past in streams for r in past if r.topic.startswith(matter)]
@@ -257,7 +257,7 @@ def decide_points(office, figure, criterion="I.3", code="YK", outcome="ACCEPTED"
 
 
 @on_each_start
-@pytest.mark.parametrize("matter", [*get_args(Kind), *OUTSIDE_FACTS])
+@pytest.mark.parametrize("matter", [*get_args(Kind), *DISPUTABLE_EXTERNAL_TOPICS])
 def test_every_ending_of_a_disagreement(office, matter, start):
     row, about = ROWS[matter], subject(office, matter)
     before = office.owed(), office.score(A)
@@ -421,7 +421,7 @@ def declined(office, code="YK"):
 
 
 def on_paper(office, kind, about="YK"):
-    paper = papers.drawing(office.stand.ledger, "2024").paper(WantedPaper(kind, about))
+    paper = papers.drawing(office.stand.ledger, "2024").paper(PaperRequest(kind, about))
     return " ".join(texts(paper.parts))
 
 

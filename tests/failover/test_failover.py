@@ -13,14 +13,14 @@ from pathlib import Path
 import psycopg
 import pytest
 
-from api.opening import MEND_FIRST
+from api.opening import EXIT_FIX_FIRST
 from ledger.journal.server.connecting import connect
-from ledger.log.comparing import expect_history
+from ledger.log.history_check import expect_history
 from ledger.log.view import LogView
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.proofs import verify_consistency
-from ledger.proofs.merkle.reading import bytes_of
+from ledger.proofs.merkle.strict_parsing import parse_base64
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.signatures import verify
 from tests.failover.cluster import INSTALLED, Cluster, cluster, free_ports, until
@@ -188,7 +188,7 @@ def an_act_is_repeated_that_only_the_primary_has(province):
 def a_second_log_is_refused(province):
     """A host has copied keys, but was not told of the shared directory."""
     status, said = province.hosts[1].thidua("serve", THIDUA_SHARED="", PORT="0")
-    assert (status, "THIDUA_SHARED" in said) == (MEND_FIRST, True), said
+    assert (status, "THIDUA_SHARED" in said) == (EXIT_FIX_FIRST, True), said
 
 
 def all_is_sound(province):
@@ -271,7 +271,7 @@ def one_history_was_signed(province):
         newest = host.checkpoint()
         for size, (root,) in list(province.roots.items()):
             answer = host.get(f"/v1/consistency?old={size}&new={newest.size}").raise_for_status()
-            hashes = [bytes_of(line, "dòng") for line in answer.text.splitlines()]
+            hashes = [parse_base64(line, "dòng") for line in answer.text.splitlines()]
             verify_consistency(size, newest.size, hashes, root, newest.root)
 
 

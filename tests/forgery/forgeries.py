@@ -12,7 +12,7 @@ from typing import NamedTuple
 import psycopg
 
 from ledger.journal.mapper import canonical
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import KEY_AT, Entry, commitment_to
 

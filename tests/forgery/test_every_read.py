@@ -4,7 +4,7 @@ from contextlib import closing, suppress
 
 import pytest
 
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.public import Damaged, application_of, explanation, feed, put
 from tests.acts.conftest import INSPECTOR
 from tests.forgery.conftest import SOUND, forget_verdict, verdict

@@ -172,8 +172,8 @@ def test_a_stream_that_was_deleted_whole_does_not_begin_again(place, reader):
 
 def test_the_log_shows_an_entry_that_was_signed_with_a_stolen_key(place, reader):
     state, (change, (entry, _, position)) = forged_rows(place.owner)
-    (key,) = keyring(Settings(data=place.data)).former()
-    entry = Entry.parse(entry).signed(key.origin, key.sign).bytes
+    (key,) = keyring(Settings(data=place.data)).former_keys()
+    entry = Entry.parse(entry).signed_copy(key.origin, key.sign).bytes
     as_owner(place.owner, state, (change, (entry, leaf_hash(entry), position)))
     with pytest.raises(Damaged):
         explanation(reader.ledger, "2024", "PX07")
@@ -183,7 +183,7 @@ def test_the_log_shows_an_entry_that_was_signed_with_a_stolen_key(place, reader)
 def test_genuine_events_that_changed_places_are_refused_by_a_warm_process(place, reader, swap):
     column, one, other = swap
     journal = reader.ledger.journal
-    journal.chosen([one, other])
+    journal.events_at([one, other])
     as_owner(
         place.owner,
         "alter table ledger.events drop constraint events_position",
@@ -297,5 +297,5 @@ def test_only_the_checker_and_the_verifier_decode_stored_events():
         "ledger/journal/checking/checked_reads.py",
         "ledger/journal/application.py",  # what the recorder has checked
         "ledger/journal/log_history.py",  # these two find the keys and the log to check against
-        "ledger/log/announced.py",
+        "ledger/log/key_rotation.py",
     }

@@ -8,4 +8,4 @@ from ledger.operations.bootstrap import open_ledger
 
 def test_the_demo_of_an_earlier_release_counts_as_the_demo(upgraded):
     with closing(open_ledger(upgraded.owner, None, pool=2)) as ledger:
-        assert demo.demo_only(ledger)
+        assert demo.has_only_demo_data(ledger)

@@ -138,7 +138,7 @@ def test_a_crash_between_announcing_a_key_and_using_it_is_made_good(
 
     assert act()[0] == 0
     with monkeypatch.context() as patched:
-        patched.setattr(Keyring, "take_over", killed)
+        patched.setattr(Keyring, "promote_prepared", killed)
         with pytest.raises(Killed):
             thidua("keys", "replace", *ADMIN, *GROUNDS)
     assert act()[0] == 0  # with the key that lies ready
@@ -167,7 +167,9 @@ def test_whoever_replaces_a_key_is_told_that_only_an_earlier_change_was_finished
     stored, thidua, act, monkeypatch
 ):
     with monkeypatch.context() as patched:
-        patched.setattr(Keyring, "take_over", lambda _: None)  # as over the web: announced only
+        patched.setattr(
+            Keyring, "promote_prepared", lambda _: None
+        )  # as over the web: announced only
         assert thidua("keys", "replace", *ADMIN, *GROUNDS)[0] == 0
     status, said, _ = thidua("keys", "replace", *ADMIN, *GROUNDS)
     assert (status, "đã công bố từ trước" in said, "chạy lại lệnh này" in said) == (0, True, True)

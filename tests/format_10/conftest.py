@@ -56,7 +56,7 @@ def ledger(stored):  # noqa: F811
 def signed_in_with_code(ledger, name):
     """Return the person who signs in with the right password and code; None if they are refused."""
     code = one_time_codes.code_at(CODE_KEYS[name], _NEXT_DAY // one_time_codes.STEP_SECONDS)
-    signed_in = local_accounts.signed_in(ledger, name, PASSWORD, code, clock=lambda: _NEXT_DAY)
+    signed_in = local_accounts.check_sign_in(ledger, name, PASSWORD, code, clock=lambda: _NEXT_DAY)
     return signed_in and signed_in.person
 
 

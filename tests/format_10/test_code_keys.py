@@ -63,17 +63,17 @@ def test_without_the_key_no_password_opens_an_account_with_codes_but_an_invitati
     backup, restored_without_keys
 ):
     with opened(restored_without_keys(backup), TODAY) as ledger:
-        assert local_accounts.signed_in(ledger, "van.mau", PASSWORD) is None
+        assert local_accounts.check_sign_in(ledger, "van.mau", PASSWORD) is None
         assert signed_in_with_code(ledger, "van.mau") is None
         administrator = seated(application(ledger, demo=False), ledger, ADMIN.person)
         page = administrator.read("/desk/PNV:ADMIN/accounts").main.text
         assert page.count("Sổ mất khóa để kiểm tra mã") == len(CODE_KEYS)
 
         invitation = local_accounts.invite(ledger, "n-PX04", by=ADMIN)
-        assert "Đã tắt mã xác thực vì sổ mất khóa" in invitation.about_codes
+        assert "Đã tắt mã xác thực vì sổ mất khóa" in invitation.codes_notice
         chosen = {"name": "van.mau", "password": PASSWORD, "again": PASSWORD}
         assert local_accounts.accept(ledger, invitation.secret, **chosen) == "n-PX04"
-        assert local_accounts.signed_in(ledger, "van.mau", PASSWORD).person == "n-PX04"
+        assert local_accounts.check_sign_in(ledger, "van.mau", PASSWORD).person == "n-PX04"
 
 
 def test_plain_keys_of_an_old_backup_are_encrypted_once_the_ledger_has_a_key_again(

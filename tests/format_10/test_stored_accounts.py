@@ -9,7 +9,7 @@ from starlette.testclient import TestClient
 
 from ledger.accounts import local_accounts
 from ledger.audit.evidence.bundle import bundle
-from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 from ledger.desk.signing import papers
 from ledger.inspection.case_files.reading import case_file
 from ledger.public import put
@@ -52,9 +52,12 @@ def test_it_is_verified_and_answers_as_its_release_did(stored, ledger, thidua, l
 
 
 def test_its_passwords_its_one_time_codes_and_its_invitation_hold(ledger):
-    assert [local_accounts.signed_in(ledger, name, PASSWORD) for name in CODE_KEYS] == [None, None]
+    assert [local_accounts.check_sign_in(ledger, name, PASSWORD) for name in CODE_KEYS] == [
+        None,
+        None,
+    ]
     assert [signed_in_with_code(ledger, name) for name in CODE_KEYS] == ["q-01", "n-PX04"]
-    assert local_accounts.signed_in(ledger, "thi.mau", PASSWORD).person == "n-PX05"
+    assert local_accounts.check_sign_in(ledger, "thi.mau", PASSWORD).person == "n-PX05"
     invited = local_accounts.invited_account(ledger, INVITATION)
     assert local_accounts.invited_person(ledger, invited) == "n-PX06"
 
@@ -86,7 +89,7 @@ def test_its_resume_tokens_resume_or_tell_the_reader_to_start_again(ledger, kept
 def test_its_draft_and_its_acting_pass_record_and_the_verifier_accepts_a_new_bundle(
     own, thidua, log_round
 ):
-    (own.data / "verify.py").write_text(single_file(), "utf-8")
+    (own.data / "verify.py").write_text(standalone_verifier_source(), "utf-8")
     with opened(own, TODAY) as ledger:
         app = application(ledger, demo=False)
         clerk = seated(app, ledger, STANDING.person)

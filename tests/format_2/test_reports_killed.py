@@ -16,7 +16,7 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger.exports.reporting import access
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.kernel.refusals import Refused
 from ledger.operations.backup.files import unpack
 from tests import server
@@ -163,7 +163,7 @@ def writing(people):
 def elsewhere_for_reports(postgres, held):
     """Return the owner's and the writer's address of a new database for reports."""
     owner, writer = held.enter_context(server.database(postgres)), role()
-    access.admit(owner, LOG, writer)
+    access.admit_writer(owner, LOG, writer)
     return owner, make_conninfo(owner, user=writer)
 
 

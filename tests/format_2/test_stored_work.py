@@ -117,9 +117,11 @@ def test_an_issued_paper_keeps_its_files_and_the_letterhead_it_was_made_with(led
 
 
 def test_people_sign_in_as_before_and_keep_their_names_and_choices(stored, ledger):
-    assert local_accounts.signed_in(ledger, "van.mau", "trời hôm nay nhiều mây").person == "n-PX04"
+    assert (
+        local_accounts.check_sign_in(ledger, "van.mau", "trời hôm nay nhiều mây").person == "n-PX04"
+    )
     assert local_accounts.emails(ledger) == {"n-PX04": "mau@don-vi.example"}
-    assert letters.without_letters(ledger) == {"q-01"}
+    assert letters.unsubscribed_persons(ledger) == {"q-01"}
     names = "select json_object_agg(person, name) from ledger.names"
     assert answer(stored.owner, names) == {"n-PX04": "Trần Văn Mẫu", "n-PX07": None}
     meanings = "select json_object_agg(heading, means) from desk.column_meanings"

@@ -17,7 +17,7 @@ def test_every_route_answers(own):
             r.facts.position for r in ledger.journal.all() if isinstance(r.facts, EnteredInError)
         ]
         readers = Readers(ledger)
-        addresses = Addresses(ledger, Random(0), ledger.journal.chosen(errors))  # noqa: S311 — no secret
+        addresses = Addresses(ledger, Random(0), ledger.journal.events_at(errors))  # noqa: S311 — no secret
         answered = {
             address: readers.get(*read).status_code
             for read in addresses.every()

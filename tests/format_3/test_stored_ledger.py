@@ -10,8 +10,8 @@ from ledger.aggregates.season import Season
 from ledger.desk.signing import papers
 from ledger.desk.signing.letterheads import letterhead
 from ledger.inspection.case_files.cases import cases_of
+from ledger.inspection.case_files.notes_and_closings import write_note
 from ledger.inspection.case_files.reading import case_file
-from ledger.inspection.case_files.remarks import write_note
 from ledger.kernel.events import EnteredInError
 from ledger.operations import bootstrap
 from ledger.questions.awarding.grades import cluster_grades
@@ -66,7 +66,7 @@ def test_it_answers_as_it_did_before_and_after_a_rebuild(stored, ledger, thidua)
 
 def test_its_season_stays_under_the_issued_regulation_and_keeps_its_grades(ledger):
     season = Season.folded("season/2026", ledger.journal.history("season/2026"))
-    assert ledger.regulations.of(season, TODAY).id == "vi-du-khoi-so-2026"
+    assert ledger.regulations.for_season(season, TODAY).id == "vi-du-khoi-so-2026"
     graded = cluster_grades(ledger, "2026", "C1")
     assert {unit: one.decided.grade for unit, one in graded.items() if one.decided} == {
         "PX01": "XUAT-SAC", "PX02": "TOT", "PX03": "KHA",

@@ -150,7 +150,9 @@ def expect_drafts_recorded(ledger, shared, own):
 
 def feed_after_signing_in(ledger, invitation, reading_pass):
     """Expect the password and the invitation to hold; return the standings that the pass reads."""
-    assert local_accounts.signed_in(ledger, "van.mau", "trời hôm nay nhiều mây").person == "n-PX04"
+    assert (
+        local_accounts.check_sign_in(ledger, "van.mau", "trời hôm nay nhiều mây").person == "n-PX04"
+    )
     invited = local_accounts.invited_account(ledger, invitation)
     assert local_accounts.invited_person(ledger, invited) == "n-PX06"
     program = TestClient(application(ledger, demo=False))

@@ -9,7 +9,7 @@ from ledger.desk.signing.letterheads import letterhead
 from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.events import EnteredInError
 from ledger.questions.disagreements.roll_call import roll_calls
-from ledger.questions.organising.persons import Seer
+from ledger.questions.organising.persons import NameAccess
 from tests.acts.conftest import INSPECTOR, STANDING
 from tests.exports.reporting.reading import copied, fed
 from tests.format_4.conftest import (
@@ -60,7 +60,7 @@ def test_its_entry_on_behalf_keeps_its_author_its_source_and_the_objection(ledge
 
 
 def test_its_session_keeps_its_members_and_its_signed_minutes(ledger):
-    (session,) = roll_calls(ledger, "2026", Seer(frozenset({"HD"})))
+    (session,) = roll_calls(ledger, "2026", NameAccess(frozenset({"HD"})))
     assert [seat.name for seat in session.members] == [
         "Hoàng Văn Mẫu", "Lê Thị Mẫu", "Đỗ Quang Mẫu", "Vũ Lan Mẫu",
     ]  # fmt: skip

@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from ledger.audit.evidence.bundle import bundle
-from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 from tests.acts.conftest import COUNCIL, INSPECTOR, PAPER, Office
 from tests.conftest import Stand
 from tests.exports.reporting.reading import copied, fed
@@ -49,7 +49,7 @@ def test_it_goes_on_recording_and_the_verifier_accepts_new_bundles(
     assert thidua(stored, "reports", "run")[0] == 0
     assert copied(stored.owner, LOG) == fed(ledger)
 
-    (stored.data / "verify.py").write_text(single_file(), "utf-8")
+    (stored.data / "verify.py").write_text(standalone_verifier_source(), "utf-8")
     command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
     for receipt in receipts:
         (stored.data / "goi.zip").write_bytes(bundle(ledger, receipt.position))

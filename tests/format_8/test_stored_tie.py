@@ -10,7 +10,7 @@ from starlette.testclient import TestClient
 from ledger.aggregates.award import Award
 from ledger.aggregates.guidance import Guidance
 from ledger.audit.evidence.bundle import bundle
-from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 from ledger.desk.signing import papers
 from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.events import voided
@@ -65,7 +65,7 @@ def test_it_keeps_its_files_its_notice_and_its_case(ledger):
 def test_its_draft_and_its_acting_pass_record_and_the_verifier_accepts_new_bundles(
     own, thidua, log_round
 ):
-    (own.data / "verify.py").write_text(single_file(), "utf-8")
+    (own.data / "verify.py").write_text(standalone_verifier_source(), "utf-8")
     command = [sys.executable, "-I", "verify.py", "goi.zip", "--policy", "log/policy"]
     with opened(own, TODAY) as ledger:
         app = application(ledger, demo=False)

@@ -10,7 +10,7 @@ import pytest
 from ledger.journal.mapper import canonical, decode, decode_whole
 from ledger.kernel.events import TOPICS
 from ledger.kernel.topics import clause_about
-from ledger.questions.disagreements.hearing import digest
+from ledger.questions.disagreements.hearing import hearing_file_digest
 from ledger.rulebook.regulation import DEFAULT, regulation
 from tests.facts import kind_of, sample
 from tests.golden import samples
@@ -62,7 +62,10 @@ def test_a_hearing_file_that_was_sealed_without_marks_keeps_its_digest():
     (golden,) = (g for g in ALL if g.topic == "dispute.hearing-file-frozen.v1")
     file = decode_whole(golden.topic, golden.state, golden.erasable).facts.file
     assert file.sessions
-    assert digest(file) == sha256(canonical(json.loads(golden.state)["facts"]["file"])).hexdigest()
+    assert (
+        hearing_file_digest(file)
+        == sha256(canonical(json.loads(golden.state)["facts"]["file"])).hexdigest()
+    )
 
 
 def _no_float(number: str) -> None:
@@ -97,7 +100,7 @@ def test_every_topic_happens_under_a_clause_that_the_regulation_has_or_under_non
     known = {clause.id for clause in regulation(DEFAULT).clauses}
     assert {clause_about(kind.rule_topic) for kind in TOPICS.values() if kind.rule_topic} <= known
     for kind in TOPICS.values():
-        clause = sample(kind).happens_under()
+        clause = sample(kind).governing_clause()
         assert clause is None or clause in known
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from ledger.audit.evidence.zip import unpack_zip
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.note import Note, sign
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tiles import (
     WIDTH,
     bundles_of,
@@ -204,9 +204,9 @@ def forged_by(key: Key, folder: Path, world: World) -> None:
     text = world.notes[len(world.rows)].text
     genuine = world.notes[len(world.rows)]
     line = sign(text, key.signer, key.sign)
-    forged = Note(text, (line, *genuine.signatures[1:])).written()
+    forged = Note(text, (line, *genuine.signatures[1:])).full_text()
     for path in notes(folder):
-        replaced(path, genuine.written(), forged)
+        replaced(path, genuine.full_text(), forged)
 
 
 def forged(folder: Path, world: World) -> None:

@@ -14,7 +14,7 @@ import httpx2
 import pytest
 
 from api.sign_in.demo_issuer import demo_issuer
-from api.sign_in.guard import POLICY
+from api.sign_in.guard import CONTENT_SECURITY_POLICY
 from ledger import cli
 from tests import server
 from tests.cli.readme import OF_DEMO, is_shown, readme_sessions
@@ -182,7 +182,7 @@ def test_the_explorer_answers_with_a_demo_token_and_loads_nothing_from_elsewhere
         page.click(".opblock-post button.execute")
     assert answer.value.status == 201, answer.value.text()
     assert (complaints, [url for url in asked if not url.startswith(demo.address)]) == ([], [])
-    assert page.goto(demo.address).headers["content-security-policy"] == POLICY
+    assert page.goto(demo.address).headers["content-security-policy"] == CONTENT_SECURITY_POLICY
     page.close()
 
 

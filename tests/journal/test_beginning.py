@@ -8,7 +8,7 @@ import pytest
 from psycopg.conninfo import make_conninfo
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.administering.log import begin_by_itself
+from ledger.acts.administering.log import begin_log_at_startup
 from ledger.acts.submitting import put
 from ledger.aggregates.unit import Unit
 from ledger.audit.verification import SIGNED
@@ -25,7 +25,7 @@ from ledger.log.view import LogView
 from ledger.operations.bootstrap import ensure_read_models
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.writing import ReadModelsInStep
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.merkle.tree import root_of
 from ledger.proofs.signing.entry import Entry
 from ledger.proofs.signing.signatures import verify
@@ -85,13 +85,13 @@ def entries(owner):
 
 def test_a_feeds_token_from_before_the_entries_still_serves_after_them(ledger):
     token = read_page(ledger, FeedRequest("scores")).resume
-    assert begin_by_itself(ledger)
+    assert begin_log_at_startup(ledger)
     assert read_page(ledger, FeedRequest("scores", as_of=9)).resume != token
     assert read_page(ledger, FeedRequest("scores", resume=token)).rows == ()
 
 
 def test_until_then_it_is_read_and_nothing_is_recorded(upgraded, ledger):
-    assert ledger.journal.wants_entries()
+    assert ledger.journal.has_unsigned_events()
     assert len(ledger.journal.since(0)) == 9
     with pytest.raises(Refused) as refused:
         ledger.journal.decide(Unit, "unit/PX02", rename, under=UNDER)
@@ -99,7 +99,7 @@ def test_until_then_it_is_read_and_nothing_is_recorded(upgraded, ledger):
     assert "thidua log begin" in NOT_BEGUN
     assert ledger.journal.head()[0] == 9
     (finding,) = check_ledger(upgraded[0])
-    assert (finding.check, finding.stops) == (SIGNED, True)
+    assert (finding.check, finding.blocks_startup) == (SIGNED, True)
     assert finding.says.startswith("9 sự kiện")
     assert "thidua log begin" in finding.says
 
@@ -170,29 +170,29 @@ def test_a_failure_on_the_way_leaves_nothing(upgraded, ledger):
             put(ledger, "log.begin", {}, BEGIN, by=BOSS)
         owner.execute("alter table ledger.entries drop constraint few")
     assert entries(upgraded[0]) == []
-    assert ledger.journal.wants_entries()
+    assert ledger.journal.has_unsigned_events()
     put(ledger, "log.begin", {}, BEGIN, by=BOSS)
     assert check_ledger(upgraded[0]) == []
 
 
 def test_the_embedded_default_does_it_itself_and_the_event_says_so(upgraded, ledger):
-    receipt = begin_by_itself(ledger)
+    receipt = begin_log_at_startup(ledger)
     assert receipt is not None
     (begun,) = receipt.events
     assert begun.by == BOSS
     assert begun.facts.by_itself
     assert "chương trình tự làm khi khởi động" in begun.facts.words()
-    assert begin_by_itself(ledger) is None
+    assert begin_log_at_startup(ledger) is None
     assert check_ledger(upgraded[0]) == []
 
 
 def test_a_ledger_that_is_new_has_entries_from_its_first_event_and_nothing_to_begin(stand):
-    assert begin_by_itself(stand.ledger) is None
+    assert begin_log_at_startup(stand.ledger) is None
     with pytest.raises(Refused, match="không có gì phải ký thêm"):
         stand.journal.begin_entries(
             Unit, "log/1", lambda *_: pytest.fail("không có gì để ký"), under=UNDER
         )
     stand.journal.decide(Unit, "unit/PX02", rename, under=UNDER)
-    assert not stand.journal.wants_entries()
-    assert begin_by_itself(stand.ledger) is None
+    assert not stand.journal.has_unsigned_events()
+    assert begin_log_at_startup(stand.ledger) is None
     assert stand.journal.head()[0] == 1

@@ -77,6 +77,12 @@ def test_a_timeout_that_the_address_gives_stays(stand):
         assert owner.execute("show statement_timeout").fetchone() == ("7s",)
 
 
+def test_an_option_with_a_like_name_keeps_no_timeout_of_the_database(stand):
+    preset(stand.owner, lock_timeout="500ms")
+    with connect(f"{stand.owner} options='-c ours.deadlock_timeout=2s'") as owner:
+        assert owner.execute("show lock_timeout").fetchone() == ("0",)
+
+
 def test_what_is_acknowledged_is_on_disk_though_the_database_presets_otherwise(stand):
     preset(stand.owner, synchronous_commit="off")
     with connect(stand.service) as service:

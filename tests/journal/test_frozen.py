@@ -21,8 +21,8 @@ from ledger.journal.server.connection_budget import BUDGET
 from ledger.journal.server.pool import Pool
 from ledger.journal.server.postmaster import Postmaster
 from ledger.log.alarm import Alarm
-from ledger.log.comparing import expect_history
-from ledger.log.integrator import Elsewhere
+from ledger.log.history_check import expect_history
+from ledger.log.integrator import IntegratorBusy
 from ledger.operations.bootstrap import prepare
 from ledger.proofs.signing.promises import Promises, PromisesLost
 from ledger.settings import Settings
@@ -60,9 +60,9 @@ def servers():
 
 @pytest.fixture(autouse=True)
 def hurried(monkeypatch):
-    monkeypatch.setattr(connecting, "_FIRST", {})
+    monkeypatch.setattr(connecting, "_PREFERRED_HOSTS", {})
     for module in (pulse, replication):
-        monkeypatch.setattr(module, "ASK_SECONDS", 0.2)
+        monkeypatch.setattr(module, "PROBE_AFTER_SECONDS", 0.2)
 
 
 def frozen(primary):
@@ -106,7 +106,7 @@ def notifies(connection, freezing):
 @pytest.mark.rotates
 def test_every_wait_for_a_frozen_server_ends(servers, wait):
     with connect(servers[0].owner, autocommit=True) as connection:
-        connection.silent_most = 0.5
+        connection.max_silence_seconds = 0.5
         with pytest.raises(ConnectionTimeout):
             wait(connection, frozen(servers[0]))
         assert connection.closed
@@ -116,9 +116,9 @@ def test_every_wait_for_a_frozen_server_ends(servers, wait):
 def test_a_slow_statement_goes_on_though_no_connection_is_free(servers, monkeypatch, places):
     servers[0].ask(f"alter role thidua_app connection limit {places}")
     with monkeypatch.context() as patch:
-        patch.setattr(BUDGET, "most", 1)
+        patch.setattr(BUDGET, "limit", 1)
         with connect(make_conninfo(servers[0].owner, user="thidua_app")) as connection:
-            connection.silent_most = 2
+            connection.max_silence_seconds = 2
             assert connection.execute("select pg_sleep(3)").rowcount == 1
     servers[0].ask("alter role thidua_app connection limit -1")
 
@@ -130,7 +130,7 @@ def test_a_pool_waits_for_a_frozen_host_once(servers, caplog, wanted):
     with closing(Pool(address, size=2, patience=5, idle_in_transaction=60)) as pool:
         with pool.connection() as one, pool.connection():
             assert one.info.get_parameters()["connect_timeout"] == "2"
-            one.silent_most = 0.5
+            one.max_silence_seconds = 0.5
         with frozen(old), caplog.at_level(logging.DEBUG, "psycopg"):
             with pytest.raises(ConnectionTimeout), pool.connection() as one:
                 one.execute("select")
@@ -167,7 +167,7 @@ def test_only_what_the_newest_primary_lacks_is_lost(servers, tmp_path):
             logged.log().refuse_behind(address)
 
         for check in (compare, act, integrate, guard):
-            connecting._FIRST.clear()
+            connecting._PREFERRED_HOSTS.clear()
             with pytest.raises(DATABASE_AWAY, match="không còn là máy chính"):
                 check()
             check()  # it reaches the new one
@@ -182,7 +182,7 @@ def test_only_what_the_newest_primary_lacks_is_lost(servers, tmp_path):
         old.stop()
         (old.server.cluster / "standby.signal").touch()
         old.start()
-        connecting._FIRST.clear()
+        connecting._PREFERRED_HOSTS.clear()
         for check in (compare, integrate, guard):
             with pytest.raises(psycopg.OperationalError, match="máy dự phòng"):
                 check()
@@ -193,12 +193,12 @@ def test_frozen_sessions_are_given_up_together_and_a_slow_one_is_not(servers, mo
     monkeypatch.setattr(replication, "WAIT_SECONDS", 0.1)
     with closing(Pool(servers[0].owner, size=2, patience=5, idle_in_transaction=60)) as pool:
         with pool.connection() as one, pool.connection():
-            one.silent_most, one.longest = 1.5, 20
+            one.max_silence_seconds, one.max_wait_seconds = 1.5, 20
         with servers[0].sessions_frozen():
             with pytest.raises(ConnectionTimeout, match="no sign"), pool.connection() as one:
                 one.execute("select")
             with pool.connection() as new:
-                new.silent_most = 1.5
+                new.max_silence_seconds = 1.5
                 assert new.execute("select pg_sleep(2.5)").rowcount == 1
 
 
@@ -215,7 +215,7 @@ def test_the_lock_of_a_frozen_session_serves_its_own_directory_and_no_copy(serve
         copy.directory = shutil.copytree(logged.directory, tmp_path / "copy")
         with logged.integrator() as restarted, copy.integrator() as second:
             assert restarted.catch_up() == size
-            with pytest.raises(Elsewhere):
+            with pytest.raises(IntegratorBusy):
                 second.catch_up()
             freezing.close()
             holders = "select pid from pg_locks where locktype = 'advisory' and objsubid = 1"
@@ -233,6 +233,6 @@ def test_a_service_gives_up_on_a_lock_and_leaves_no_session_waiting(servers):
             pytest.raises(psycopg.OperationalError, match="took more"),
         ):
             waiting.execute(lock)
-        assert not holding.pulse.given_up
+        assert not holding.pulse.given_up_at
         queued = "select from pg_locks where not granted"
         until("nobody waits", lambda: not holding.execute(queued).rowcount)

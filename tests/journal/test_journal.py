@@ -99,7 +99,7 @@ def test_a_decision_may_return_several_events_or_none(stand):
 
     def named(unit: Unit):
         day = date(2001, 1, 1)
-        return {"from_day": day, "names": unit.names.borne("Tên 0", day)}
+        return {"from_day": day, "names": unit.names.with_name("Tên 0", day)}
 
     receipt = stand.journal.decide(Unit, UNIT, twice, under=UNDER)
     assert [(e.position, e.version) for e in receipt.events] == [(1, 1), (2, 2)]
@@ -262,7 +262,7 @@ def test_the_same_command_again_gets_its_first_answer_and_records_nothing(stand)
     assert again.again
     assert again.events == first.events
     assert stand.journal.head()[0] == 1
-    assert stand.journal.first_answer(under("lệnh-1"), b"1") == again
+    assert stand.journal.original_receipt(under("lệnh-1"), b"1") == again
 
 
 def test_the_same_command_again_gets_its_first_answer_though_the_stage_moved_on(stand):
@@ -279,7 +279,7 @@ def test_the_same_command_with_other_content_is_refused(stand):
     with pytest.raises(Refused, match="nội dung khác"):
         stand.journal.decide(Unit, UNIT, rename, under=under("lệnh-1"), content=b"2")
     with pytest.raises(Refused, match="nội dung khác"):
-        stand.journal.first_answer(under("lệnh-1"), b"2")
+        stand.journal.original_receipt(under("lệnh-1"), b"2")
     assert stand.journal.head()[0] == 1
 
 
@@ -361,9 +361,9 @@ def test_what_came_later_in_some_streams_comes_in_the_journals_order(stand):
     for stream in (UNIT, other, "unit/PX03", UNIT, other):
         stand.journal.record([Act(Unit, stream, rename)], under=UNDER)
     journal = stand.journal
-    assert [r.position for r in journal.later([other, UNIT], 1, Cut(4))] == [2, 4]
-    assert [r.position for r in journal.later([UNIT, other], 0, Cut(9))] == [1, 2, 4, 5]
-    assert journal.later([UNIT], 1, Cut(9, date(2000, 1, 2))) == []
+    assert [r.position for r in journal.events_after([other, UNIT], 1, Cut(4))] == [2, 4]
+    assert [r.position for r in journal.events_after([UNIT, other], 0, Cut(9))] == [1, 2, 4, 5]
+    assert journal.events_after([UNIT], 1, Cut(9, date(2000, 1, 2))) == []
 
 
 def test_pages_follow_one_another_without_gap_or_repetition(stand):
@@ -374,7 +374,7 @@ def test_pages_follow_one_another_without_gap_or_repetition(stand):
         found += [e.position for e in page]
         position = page[-1].position
     assert found == [1, 2, 3, 4, 5, 6, 7]
-    assert [e.position for e in stand.journal.chosen([9, 2, 5])] == [2, 5]
+    assert [e.position for e in stand.journal.events_at([9, 2, 5])] == [2, 5]
 
 
 def test_an_instant_is_the_last_position_recorded_by_then(stand):

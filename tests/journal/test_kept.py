@@ -29,10 +29,10 @@ def asked(stand):
     def ask(*, looks=True, at=None):
         def request():
             if looks:
-                stand.ledger.kept.look()
+                stand.ledger.cache.refresh()
                 read = stand.ledger.reckoning()
                 assert read.streams("unit/") == stand.journal.streams("unit/", read.cut)
-            return stand.ledger.kept.cached_result("units", count, at=at)
+            return stand.ledger.cache.cached_result("units", count, at=at)
 
         return copy_context().run(request), len(counted)
 
@@ -60,12 +60,12 @@ def test_who_has_not_looked_gets_nothing_kept(stand, asked):
 
 
 def test_who_came_before_somebody_else_looked_need_not_look(stand, asked):
-    kept, came = stand.ledger.kept, time.monotonic()
+    kept, came = stand.ledger.cache, time.monotonic()
     assert asked() == (0, 1)
     add_unit(stand, "PA")
 
     def request(since):
-        kept.look(since)
+        kept.refresh(since)
         return kept.cached_result("units", lambda: -1)
 
     assert copy_context().run(request, came) == 0  # it may not know of what came after it
@@ -93,8 +93,8 @@ def test_a_crowd_is_never_told_less_than_was_recorded_before_it_asked(stand, ask
 
 def test_an_answer_that_rests_on_one_stream_outlasts_changes_of_the_others(stand):
     def request(answer):
-        stand.ledger.kept.look()
-        return stand.ledger.kept.cached_result(
+        stand.ledger.cache.refresh()
+        return stand.ledger.cache.cached_result(
             "name", lambda: (answer, stand.ledger.state(Unit, "PA"))
         )[0]
 
@@ -114,7 +114,7 @@ def through_a_reckoning(ledger):
 
 def through_an_answer(ledger):
     def inner():
-        return ledger.kept.cached_result("inner", lambda: ledger.state(Unit, "PA").version)
+        return ledger.cache.cached_result("inner", lambda: ledger.state(Unit, "PA").version)
 
     inner()
     return inner
@@ -140,9 +140,9 @@ WAYS_TO_READ = {
 @pytest.mark.parametrize("way", WAYS_TO_READ)
 def test_an_answer_is_outdated_by_what_it_has_read_and_by_nothing_else(stand, way):
     def request(n):
-        stand.ledger.kept.look()
+        stand.ledger.cache.refresh()
         ask = WAYS_TO_READ[way](stand.ledger)
-        return stand.ledger.kept.cached_result("asked", lambda: (n, ask()))[0]
+        return stand.ledger.cache.cached_result("asked", lambda: (n, ask()))[0]
 
     add_unit(stand, "PB")
     assert copy_context().run(request, 1) == 1
@@ -162,18 +162,18 @@ def test_an_answer_is_outdated_by_what_it_has_read_and_by_nothing_else(stand, wa
 )
 def test_an_answer_that_reads_what_no_event_changes_is_not_kept_and_warns(stand, read):
     def request(n):
-        stand.ledger.kept.look()
+        stand.ledger.cache.refresh()
         with pytest.warns(UserWarning, match="which no event changes"):
-            return stand.ledger.kept.cached_result("asked", lambda: (n, read(stand.ledger)))[0]
+            return stand.ledger.cache.cached_result("asked", lambda: (n, read(stand.ledger)))[0]
 
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 2]
 
 
 def test_an_answer_as_of_today_is_kept_until_any_event(stand):
     def request(n):
-        stand.ledger.kept.look()
+        stand.ledger.cache.refresh()
         today = end_of_day(stand.ledger.clocks().now.astimezone(VIETNAM).date())
-        return stand.ledger.kept.cached_result("asked", lambda: (n, stand.ledger.cut(today)))[0]
+        return stand.ledger.cache.cached_result("asked", lambda: (n, stand.ledger.cut(today)))[0]
 
     add_unit(stand, "PA")
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]
@@ -183,8 +183,8 @@ def test_an_answer_as_of_today_is_kept_until_any_event(stand):
 
 def test_an_answer_is_made_again_from_another_source(stand):
     def request(n, source):
-        stand.ledger.kept.look()
-        return stand.ledger.kept.cached_result("made", lambda: n, source=[source])
+        stand.ledger.cache.refresh()
+        return stand.ledger.cache.cached_result("made", lambda: n, source=[source])
 
     assert [copy_context().run(request, *one) for one in enumerate("aab")] == [0, 0, 2]
 
@@ -194,7 +194,7 @@ def test_nothing_is_kept_when_the_head_went_back_or_its_hash_differs(stand, aske
     add_unit(stand, "PA")
     add_unit(stand, "PB")
     assert asked() == (2, 1)
-    history = stand.ledger._recorder.history()
+    history = stand.ledger._recorder.history_generation()
     with psycopg.connect(stand.owner) as owner:
         owner.execute("set session_replication_role = replica")
         lost = [f"reading.{table.name}" for one in PROJECTIONS for table in one.tables]
@@ -206,13 +206,13 @@ def test_nothing_is_kept_when_the_head_went_back_or_its_hash_differs(stand, aske
             other.journal.decide(Scorecard, f"{CARD}{n}", submit, under=UNDER)
     assert asked() == (0, 2)
     assert asked() == (0, 2)
-    assert stand.ledger._recorder.history() == history + 1
+    assert stand.ledger._recorder.history_generation() == history + 1
 
 
 def test_an_answer_about_everything_is_asked_anew_after_an_event_of_any_kind(stand):
     def request(answer):
-        stand.ledger.kept.look()
-        return stand.ledger.kept.cached_result("all", lambda: (answer, stand.journal.since(0)))[0]
+        stand.ledger.cache.refresh()
+        return stand.ledger.cache.cached_result("all", lambda: (answer, stand.journal.since(0)))[0]
 
     add_unit(stand, "PA")
     assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]

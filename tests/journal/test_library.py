@@ -5,7 +5,7 @@ from eventsourcing.application import Application, Repository
 from eventsourcing.domain import DomainEventProtocol
 from eventsourcing.persistence import EventStore
 
-from ledger.acts.judging import Rehearsing
+from ledger.acts.dry_runs import PreviewJournal
 from ledger.aggregates.unit import Unit
 from ledger.journal.decided_events import FIRST_PART, DecidedEvent, assign_positions
 from ledger.journal.journal import Act
@@ -58,5 +58,5 @@ def test_positions_that_are_drawn_and_not_used_leave_no_gap(stand):
 
 
 def test_the_end_of_a_rehearsal_does_not_close_the_journal(stand):
-    Rehearsing(stand.journal)
+    PreviewJournal(stand.journal)
     assert not stand.journal.closing.is_set()

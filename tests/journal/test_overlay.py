@@ -5,18 +5,18 @@ from inspect import isfunction
 
 import pytest
 
-from ledger.acts.combined import Gathering
+from ledger.acts.combined import BufferingJournal
 from ledger.acts.correcting.late_papers import PastOfDay
-from ledger.acts.correcting.replaying import Past
-from ledger.acts.judging import Judging, Rehearsing
-from ledger.acts.rehearsal import RecordingAsSeen
+from ledger.acts.correcting.replaying import PastJournal
+from ledger.acts.dry_runs import PreviewJournal, ValidatingJournal
+from ledger.acts.rehearsal import PreviewCheckedJournal
 from ledger.acts.series import ActSeries
 from ledger.aggregates.unit import Unit
 from ledger.journal.inserting import PositionSpan
 from ledger.journal.journal import Act, Cut, Journal
 from ledger.journal.overlay import Overlay
 from ledger.kernel.events import Chronicle, EnteredInError
-from ledger.kernel.refusals import Unknown
+from ledger.kernel.refusals import StreamChanged, Unknown
 from tests.journal.putting import UNDER, rename
 
 A, B, C = STREAMS = ("unit/PA", "unit/PB", "unit/PC")
@@ -30,6 +30,14 @@ def at(journal, position):
         return []
 
 
+def is_at_version(journal, version):
+    try:
+        journal.require_versions({A: version})
+    except StreamChanged:
+        return False
+    return True
+
+
 def start(journal):
     return journal.at(1).recorded_at
 
@@ -39,31 +47,40 @@ SCANS = {
     "histories": lambda j: [j.histories(STREAMS, until) for until in (None, ALL)],
     "below": lambda j: [j.below("unit/"), j.below("unit/PB", "unit/PC"), j.below("body/")],
     "streams": lambda j: [j.streams("unit/"), j.streams("body/")],
-    "each": lambda j: dict(j.each(STREAMS, ALL)),
-    "later": lambda j: [j.later([A, C], after, ALL) for after in (0, 3)],
-    "errors": lambda j: [j.errors([stream], ALL) for stream in STREAMS],
+    "iter_histories": lambda j: dict(j.iter_histories(STREAMS, ALL)),
+    "events_after": lambda j: [j.events_after([A, C], after, ALL) for after in (0, 3)],
+    "error_declarations": lambda j: [j.error_declarations([stream], ALL) for stream in STREAMS],
     "since": lambda j: [j.since(n, limit=limit) for n in range(7) for limit in (1, 9)],
     "matching": lambda j: [
         j.matching(PositionSpan(2, 5), 2),
         j.matching(PositionSpan(1, 6), 9, [A], ["unit/PC"]),
         j.matching(PositionSpan(1, 6), 9, topics=[EnteredInError.topic]),
     ],
+    "require_versions": lambda j: [is_at_version(j, version) for version in range(6)],
     "all": lambda j: [*j.all()],
     "recorded_after": lambda j: j.recorded_after(start(j) - timedelta(1)),
 }
 LOOKUPS = {
     "at": lambda j: [at(j, position) for position in range(1, 9)],
-    "chosen": lambda j: j.chosen([1, 3, 4, 6, 8]),
+    "events_at": lambda j: j.events_at([1, 3, 4, 6, 8]),
     "with_its_act": lambda j: [j.with_its_act(event) for event in j.all()],
     "with_their_acts": lambda j: j.with_their_acts([*j.all()][1:]),
     "position_at": lambda j: [j.position_at(start(j) + timedelta(days)) for days in (-1, 1)],
 }
 READS = SCANS | LOOKUPS | {"head": lambda j: j.head()[0]}
-DERIVED = {"history", "with_its_act", "all"}
+DERIVED = {"history", "with_its_act", "all", "require_versions"}
 """`Journal` implements these by other reads."""
 NO_READS = {
-    *("begin", "decide", "record", "begin_entries", "in_turn", "first_answer", "of_command"),
-    *("wait_replicated", "wait_promised", "wants_entries", "app_key", "hold_key", "key_due"),
+    *(
+        "begin",
+        "decide",
+        "record",
+        "begin_entries",
+        "in_turn",
+        "original_receipt",
+        "events_of_command",
+    ),
+    *("wait_replicated", "wait_promised", "has_unsigned_events", "app_key", "hold_key", "key_due"),
     "has_signed",
 }
 
@@ -93,7 +110,15 @@ def test_the_overlay_implements_each_read_method_of_the_journal_and_no_subclass_
     public = {n for n, member in vars(Journal).items() if isfunction(member) and n[0] != "_"}
     assert public - NO_READS == READS.keys()
     assert READS.keys() - vars(Overlay).keys() == DERIVED
-    for kind in Judging, Rehearsing, Gathering, RecordingAsSeen, ActSeries, Past, PastOfDay:
+    for kind in (
+        ValidatingJournal,
+        PreviewJournal,
+        BufferingJournal,
+        PreviewCheckedJournal,
+        ActSeries,
+        PastJournal,
+        PastOfDay,
+    ):
         assert issubclass(kind, Overlay)
         assert READS.keys().isdisjoint(vars(kind))
 
@@ -101,8 +126,8 @@ def test_the_overlay_implements_each_read_method_of_the_journal_and_no_subclass_
 @pytest.mark.parametrize("name", READS)
 def test_appended_events_are_read_as_if_they_were_stored(stand, name):
     first_three(stand.journal)
-    next_three(gathering := Gathering(stand.journal))
-    shown = [plain(READS[name](journal)) for journal in (gathering, Rehearsing(gathering))]
+    next_three(gathering := BufferingJournal(stand.journal))
+    shown = [plain(READS[name](journal)) for journal in (gathering, PreviewJournal(gathering))]
     next_three(stand.journal)
     assert shown == [plain(READS[name](stand.journal))] * 2
 
@@ -130,5 +155,5 @@ def test_no_scan_shows_an_event_that_is_left_out_or_replaced(stand, name):
 
 def test_a_position_beyond_the_range_of_the_database_is_unknown(stand):
     first_three(stand.journal)
-    for journal in stand.journal, Judging(stand.journal):
-        assert (at(journal, 10**21), journal.chosen([10**21])) == ([], [])
+    for journal in stand.journal, ValidatingJournal(stand.journal):
+        assert (at(journal, 10**21), journal.events_at([10**21])) == ([], [])

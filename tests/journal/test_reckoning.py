@@ -54,7 +54,7 @@ def ask(stand):
 
     def request(function, *arguments, cut=None, **supposed):
         RUNS.clear()
-        stand.ledger.kept.look()
+        stand.ledger.cache.refresh()
         read = stand.ledger.reckoning(cut)
         return function(read.supposing(**supposed) if supposed else read, *arguments), [*RUNS]
 
@@ -102,7 +102,7 @@ def test_the_past_and_a_supposition_use_the_present_and_leave_it_as_it_is(ask, c
 
 def test_what_a_request_records_after_its_look_counts(stand, change):
     def request():
-        stand.ledger.kept.look()
+        stand.ledger.cache.refresh()
         before = versions(stand.ledger.reckoning())
         change("PA")
         return before, versions(stand.ledger.reckoning())

@@ -170,8 +170,8 @@ def test_an_act_whose_wait_was_interrupted_is_vouched_for_by_no_host(primary, tm
         (visible,) = one.journal.history(stream)
     for vouch in (
         put,
-        lambda ledger: ledger.journal.first_answer(under(how), b"1"),
-        lambda ledger: ledger.journal.of_command(HEAD.person, how),
+        lambda ledger: ledger.journal.original_receipt(under(how), b"1"),
+        lambda ledger: ledger.journal.events_of_command(HEAD.person, how),
         lambda ledger: ledger.journal.record([], under=UNDER),
         lambda ledger: log_root(ledger, visible.position),
     ):
@@ -231,7 +231,7 @@ def test_a_repeated_write_of_the_desk_that_changes_nothing_waits_too(primary):
         primary.wait_for("du_phong")
         for write in (
             lambda: sessions.end(ledger, session),
-            lambda: letters.choose(ledger, "p-thoi", wanted=False),
+            lambda: letters.set_subscription(ledger, "p-thoi", wanted=False),
             lambda: open_case(ledger, person, title="Hồ sơ", season=season, once="mot-lan"),
         ):
             for _ in range(2):
@@ -297,11 +297,11 @@ def test_a_letter_waits_for_the_standby_and_is_sent_once(primary, tmp_path):
             deliver(ledger, mail)
         with pytest.raises(NotReplicated):
             letters.claim(ledger, due.id)
-        assert not mail.way.path.exists()
+        assert not mail.transport.path.exists()
         primary.wait_for("")
         deliver(ledger, mail)
         deliver(ledger, mail)
-    assert mail.way.path.read_text().count("Nội dung") == 1
+    assert mail.transport.path.read_text().count("Nội dung") == 1
 
 
 def test_a_role_that_ended_after_a_failover_lost_events_reads_on_no_host(primary, serving):
@@ -345,10 +345,10 @@ def test_an_answer_is_not_kept_from_one_server_to_the_next_though_the_head_is_th
     last = reckoned(lambda _: given[-1])
 
     def request(answer):
-        ledger.kept.look()
+        ledger.cache.refresh()
         given.append(answer)
-        assert last(ledger.reckoning()) == ledger.kept.cached_result("name", lambda: answer)
-        return ledger.kept.cached_result("name", lambda: answer)
+        assert last(ledger.reckoning()) == ledger.cache.cached_result("name", lambda: answer)
+        return ledger.cache.cached_result("name", lambda: answer)
 
     with primary.opened() as ledger:
         assert [copy_context().run(request, n) for n in (1, 2)] == [1, 1]

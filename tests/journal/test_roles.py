@@ -15,7 +15,7 @@ from psycopg.sql import SQL, Identifier
 from ledger.aggregates.unit import Unit
 from ledger.journal.migrations import migrate
 from ledger.journal.server.embedded import Server, ServerUnavailable
-from ledger.journal.server.postgres import MendFirst, database
+from ledger.journal.server.postgres import SetupProblem, database
 from ledger.operations.bootstrap import ensure_read_models, prepare, upgrade
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.shipped import PROJECTIONS
@@ -137,7 +137,7 @@ def test_a_server_without_room_for_the_service_is_not_taken_for_a_wrong_password
 def test_whoever_does_not_own_the_database_is_told_so(databases, tmp_path):
     stranger = make_conninfo(databases(), user="chu")
     with (
-        pytest.raises(MendFirst, match="không phải chủ"),
+        pytest.raises(SetupProblem, match="không phải chủ"),
         database(stranger, tmp_path) as address,
     ):
         migrate(address, role=None)

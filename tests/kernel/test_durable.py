@@ -3,7 +3,7 @@
 import pytest
 
 from ledger.kernel import durable
-from ledger.kernel.durable import Differs
+from ledger.kernel.durable import FileDiffers
 from ledger.log.alarm import Alarm
 from ledger.log.publisher import Publisher
 from ledger.proofs.merkle.tiles import Bundle, Tile, unpack_entries
@@ -25,7 +25,7 @@ def test_a_file_is_written_once_and_the_same_again_is_no_fault(tmp_path):
 
 def test_another_content_is_refused_and_the_first_stays(tmp_path):
     durable.write_once({tmp_path / "a": b"1"})
-    with pytest.raises(Differs, match="nội dung khác"):
+    with pytest.raises(FileDiffers, match="nội dung khác"):
         durable.write_once({tmp_path / "b": b"2", tmp_path / "a": b"2"})
     assert files_in(tmp_path) == {"a": b"1"}
 
@@ -54,14 +54,14 @@ def test_a_draft_that_cannot_be_written_leaves_the_file_as_it_was(tmp_path):
 
 
 def test_a_file_for_people_is_placed_over_what_may_go_and_over_nothing_else(tmp_path):
-    place, file = durable.place, tmp_path / "a/b"
+    place, file = durable.write_shared, tmp_path / "a/b"
     place(file, b"1")
     (file.parent / ".b.new").write_bytes(b"of somebody else")
     for content in (b"1", b"2"):
-        with pytest.raises(Differs):
+        with pytest.raises(FileDiffers):
             place(file, content, over=lambda there: there == b"x")
     place(file, b"2", over=lambda there: there == b"1")
-    with pytest.raises(Differs):
+    with pytest.raises(FileDiffers):
         place(file.parent, b"2", over=lambda _: True)
     assert files_in(tmp_path) == {"a/b": b"2", "a/.b.new": b"of somebody else"}
 

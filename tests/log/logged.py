@@ -16,7 +16,7 @@ from ledger.log.view import LogView
 from ledger.log.witness import Witness
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import ED25519, SignerKey
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tiles import bundles_of, entries_path, unpack_entries
 from ledger.proofs.merkle.tree import leaf_hashes, root_of
 from ledger.proofs.signing.keys import SigningKey

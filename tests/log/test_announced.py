@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from eventsourcing.persistence import OperationalError
 
-from ledger.aggregates.log import STREAM, Log
+from ledger.aggregates.log import LOG_STREAM, Log
 from ledger.aggregates.unit import Unit
 from ledger.journal.entries import SignedEntries
 from ledger.kernel.values import DocumentRef
@@ -29,7 +29,7 @@ def replaced(spoiled):
     spoiled.record(5)
     spoiled.stand.journal.decide(
         Log,
-        STREAM,
+        LOG_STREAM,
         lambda log: log.replace_key(NEW.vkey, signing=KEY.vkey, document=PAPER, reason="định kỳ"),
         under=UNDER,
     )
@@ -99,7 +99,7 @@ def test_a_key_that_announced_itself_must_be_told_from_outside(spoiled):
     with closing(bootstrap.open_ledger(spoiled.stand.owner, ring, pool=1, recovers=True)) as ledger:
         ledger.journal.decide(
             Log,
-            STREAM,
+            LOG_STREAM,
             lambda log: log.recover_key(NEW.vkey, lost=KEY.k, document=PAPER, reason="mất máy"),
             under=UNDER,
         )

@@ -7,18 +7,18 @@ import psycopg
 import pytest
 from eventsourcing.persistence import ProgrammingError
 
-from ledger.aggregates.log import STREAM, ClockConfirmed, Log, SuccessorBegun
+from ledger.aggregates.log import LOG_STREAM, ClockConfirmed, Log, SuccessorBegun
 from ledger.aggregates.unit import Unit
-from ledger.audit.evidence.checkpoint_checks import Bound
-from ledger.audit.evidence.times import ClockSteps
+from ledger.audit.evidence.checkpoint_checks import WitnessedSize
+from ledger.audit.evidence.times import ClockConfirmations
 from ledger.audit.verification import Request, verify_ledger
-from ledger.desk.drafts.forms import CLEAR
+from ledger.desk.drafts.forms import DELETE_EXPIRED_FORMS
 from ledger.journal import clock
 from ledger.journal.clock import Clocks, ClockWrong
 from ledger.log.beginning import policy_file
-from ledger.log.running import Running
+from ledger.log.running import LogThread
 from ledger.log.serving import witness_app
-from ledger.log.timestamps import StampAway
+from ledger.log.timestamps import TimestampUnavailable
 from ledger.log.witness import Witness
 from tests.failover.cluster import until
 from tests.journal.putting import PAPER, UNDER, rename
@@ -31,7 +31,7 @@ FALLS = {("order", "vị trí 4")}
 
 
 def confirm(ledger, **facts):
-    return ledger.journal.decide(Log, STREAM, lambda _: ClockConfirmed(**facts), under=UNDER)
+    return ledger.journal.decide(Log, LOG_STREAM, lambda _: ClockConfirmed(**facts), under=UNDER)
 
 
 def ask(stand, statement):
@@ -80,7 +80,7 @@ def test_a_witness_with_another_time_stops_recording_until_they_agree(spoiled, e
     spoiled.clock.now += 1
 
     def away(_):
-        raise StampAway("mất mạng")
+        raise TimestampUnavailable("mất mạng")
 
     assert spoiled.round(witness=None, stamp=away) == {"STAMP_AWAY"}
     assert spoiled.record() == 3
@@ -90,8 +90,8 @@ def test_a_log_that_starts_asks_its_witness_for_the_time(spoiled, elsewhere):
     spoiled.record(2)
     spoiled.round(witness=None)
     spoiled.clock.now += YEAR
-    with Running(spoiled.log(witness=None), every=0.02):
-        until("it is noted", lambda: ask(spoiled.stand, f"select where {clock.DOUBTED}"))
+    with LogThread(spoiled.log(witness=None), every=0.02):
+        until("it is noted", lambda: ask(spoiled.stand, f"select where {clock.CLOCK_IN_DOUBT}"))
     with pytest.raises(ClockWrong):
         spoiled.record()
 
@@ -136,13 +136,13 @@ def test_the_act_that_ends_a_doubt_still_waits_for_the_standbys(stand):
         act.execute("set local synchronous_commit = on")
         stand.ledger.clock.expect_right(act)
         assert act.execute("show synchronous_commit").fetchone() == ("on",)
-    assert not ask(stand, f"select where {clock.DOUBTED}")
+    assert not ask(stand, f"select where {clock.CLOCK_IN_DOUBT}")
 
 
 def test_a_restored_copy_can_begin_its_log_before_its_time_is_set_back(spoiled, monkeypatch):
     recorded_ahead(spoiled, monkeypatch)
     begun = SuccessorBegun(before="a", position=3, root="r", origin="b", log="k", document=PAPER)
-    assert spoiled.stand.journal.decide(Log, STREAM, lambda _: begun, under=UNDER).position == 4
+    assert spoiled.stand.journal.decide(Log, LOG_STREAM, lambda _: begun, under=UNDER).position == 4
 
 
 def test_no_draft_is_deleted_for_its_age_while_the_clock_is_in_doubt(stand):
@@ -152,9 +152,9 @@ def test_no_draft_is_deleted_for_its_age_while_the_clock_is_in_doubt(stand):
         " values ('f', 'p', 'b', 'MEMBER', 'a', '{}', '[]', now() - interval '1 year')",
         "insert into desk.clocks values ('another machine', 0, 'nhảy', 1)",
     )
-    assert ask(stand, CLEAR) == 0
+    assert ask(stand, DELETE_EXPIRED_FORMS) == 0
     confirm(stand.ledger)
-    assert ask(stand, CLEAR) == 1
+    assert ask(stand, DELETE_EXPIRED_FORMS) == 1
 
 
 def recorded_ahead(spoiled, monkeypatch):
@@ -174,7 +174,7 @@ def test_only_the_owner_sets_the_time_back_and_only_by_that_event(spoiled, as_ow
         confirm(spoiled.stand.ledger, first=2, last=3)
     with pytest.raises(ProgrammingError, match="permission denied"):
         spoiled.stand.ledger.setting_back().journal.decide(
-            Log, STREAM, lambda _: ClockConfirmed(), under=UNDER
+            Log, LOG_STREAM, lambda _: ClockConfirmed(), under=UNDER
         )
     with monkeypatch.context() as other_act:
         other_act.setattr(clock, "LEEWAY", timedelta(days=400))
@@ -205,12 +205,12 @@ def test_a_step_must_name_every_event_that_it_is_dated_before(
 
 def test_only_the_witness_can_take_back_its_time():
     """Else a step under a clock that was set back would let any event be dated before it."""
-    steps, true, ahead = ClockSteps({9: range(2, 9)}), 1_000_000, 1_000_000 + YEAR
-    rising = [Bound(1, true), Bound(8, true + 900), Bound(9, true + 901)]
-    assert steps.standing(rising) == rising
-    fallen = [Bound(1, true), Bound(8, ahead), Bound(9, true + 901)]
-    assert steps.standing(fallen) == [fallen[0], fallen[2]]
-    assert ClockSteps({}).standing(fallen) == fallen
-    assert not ClockSteps({9: range(2, 99)}).doubts(9)
+    steps, true, ahead = ClockConfirmations({9: range(2, 9)}), 1_000_000, 1_000_000 + YEAR
+    rising = [WitnessedSize(1, true), WitnessedSize(8, true + 900), WitnessedSize(9, true + 901)]
+    assert steps.valid_bounds(rising) == rising
+    fallen = [WitnessedSize(1, true), WitnessedSize(8, ahead), WitnessedSize(9, true + 901)]
+    assert steps.valid_bounds(fallen) == [fallen[0], fallen[2]]
+    assert ClockConfirmations({}).valid_bounds(fallen) == fallen
+    assert not ClockConfirmations({9: range(2, 99)}).is_doubtful(9)
     *_, of_the_step, _ = steps.windows(rising, lambda _: 0, 5)
     assert (of_the_step.after, of_the_step.earliest) == (8, (true + 600) * 1_000_000)

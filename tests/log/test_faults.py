@@ -13,7 +13,7 @@ from ledger.kernel import durable
 from ledger.log.integrator import Integrator
 from ledger.log.publisher import Publisher
 from ledger.log.signer import Signer
-from ledger.log.tree_state import Growing
+from ledger.log.tree_state import IntegratedTree
 from ledger.log.witness import Witness
 from tests import server
 from tests.conftest import Stand
@@ -25,12 +25,12 @@ pytestmark = pytest.mark.slow
 
 STEPS = {
     "finished tiles are published": (Publisher, "write", lambda _, tiles, __: len(tiles) > 1),
-    "the integrator keeps its memory": (Growing, "keep", lambda *_: True),
+    "the integrator keeps its memory": (IntegratedTree, "store", lambda *_: True),
     "the number of integrated entries is told": (Integrator, "_write_size", lambda *_: True),
     "unfinished tiles are published": (Integrator, "write_partial", lambda *_: True),
-    "the signer keeps its state": (Signer, "_keep", lambda *_: True),
+    "the signer keeps its state": (Signer, "_store", lambda *_: True),
     "the signer answers": (Signer, "sign", lambda *_: True),
-    "the witness keeps its state": (Witness, "_keep", lambda *_: True),
+    "the witness keeps its state": (Witness, "_store", lambda *_: True),
     "the witness answers": (Witness, "add", lambda *_: True),
     "a checkpoint is kept": (
         durable,

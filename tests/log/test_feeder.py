@@ -9,7 +9,7 @@ from starlette.responses import PlainTextResponse
 from starlette.routing import Route
 
 from ledger.log.alarm import Alarm
-from ledger.log.feeder import UNTOLD, Feeder
+from ledger.log.feeder import UNKNOWN_ROOT, Feeder
 from ledger.log.serving import witness_app
 from ledger.log.witness import Witness
 from ledger.proofs.merkle.checkpoint import Checkpoint
@@ -51,7 +51,7 @@ def fed(feeder, tree, size):
 def test_a_new_feeder_learns_from_the_witness_where_it_is(here, clock):
     here.add(TREE.to_cosign(0, 300))
     opened = ONE.open(fed(Feeder(ONE, here, clock), TREE, 700), verify)
-    assert opened.witnessed == {"một": clock.now}
+    assert opened.cosigning_times == {"một": clock.now}
     assert here.last(ORIGIN).size == 700
 
 
@@ -89,11 +89,11 @@ def test_of_two_at_addresses_one_that_is_away_holds_nobody_up(tmp_path, here, cl
             quorum="đủ",
         )
         feeder = Feeder(any_of, None, clock)
-        assert set(any_of.open(fed(feeder, TREE, 700), verify).witnessed) == {"một"}
+        assert set(any_of.open(fed(feeder, TREE, 700), verify).cosigning_times) == {"một"}
         assert feeder.troubles["hai"].code == "WITNESS_AWAY"
         assert "nhân chứng hai" in feeder.troubles["hai"].words
         clock.now += 1
-        kept = feeder.kept(ORIGIN)
+        kept = feeder.last_cosigned(ORIGIN)
         assert {who: checkpoint.size for who, checkpoint in kept.items()} == {"một": 700}
 
 
@@ -102,18 +102,18 @@ def test_at_its_submission_prefix_a_witness_tells_by_a_conflict_how_far_it_is(he
     with served(submission_only(here)) as address:
         at = policy(f"witness một {WITNESS.vkey} {address}/w1/")
         for size in (100, 700):
-            kept = Feeder(at, None, clock).kept(ORIGIN, TREE.note(size))
-            assert kept == {"một": Checkpoint(ORIGIN, 300, UNTOLD)}
+            kept = Feeder(at, None, clock).last_cosigned(ORIGIN, TREE.note(size))
+            assert kept == {"một": Checkpoint(ORIGIN, 300, UNKNOWN_ROOT)}
         assert here.last(ORIGIN).size == 300
-        assert Feeder(at, None, clock).kept("thidua.khac/so", TREE.note(700)) == {}
+        assert Feeder(at, None, clock).last_cosigned("thidua.khac/so", TREE.note(700)) == {}
         opened = at.open(fed(Feeder(at, None, clock), TREE, 700), verify)
-        assert opened.witnessed == {"một": clock.now}
+        assert opened.cosigning_times == {"một": clock.now}
 
 
 def test_a_witness_that_has_cosigned_nothing_begins_with_what_it_is_shown(here, clock):
     with served(submission_only(here)) as address:
         at = policy(f"witness một {WITNESS.vkey} {address}/w1")
-        kept = Feeder(at, None, clock).kept(ORIGIN, TREE.note(300))
+        kept = Feeder(at, None, clock).last_cosigned(ORIGIN, TREE.note(300))
     assert kept == {"một": TREE.checkpoint(300)}
     assert here.last(ORIGIN).size == 300
 
@@ -122,7 +122,9 @@ def test_where_a_witness_serves_its_checkpoint_too_its_root_is_known(here, clock
     here.add(TREE.to_cosign(0, 300))
     with served(witness_app(here)) as address:
         at = policy(f"witness một {WITNESS.vkey} {address}")
-        assert Feeder(at, None, clock).kept(ORIGIN, TREE.note(700)) == {"một": TREE.checkpoint(300)}
+        assert Feeder(at, None, clock).last_cosigned(ORIGIN, TREE.note(700)) == {
+            "một": TREE.checkpoint(300)
+        }
 
 
 def test_another_root_of_the_same_size_is_an_alarm_by_the_older_answer_too(here, clock):
@@ -161,16 +163,16 @@ def test_one_that_is_away_is_asked_ever_more_seldom_and_forgiven(here, clock):
         asked.append(clock.now)
         from ledger.log.web import WebResponse  # noqa: PLC0415
 
-        return WebResponse.saying(503, "chưa được")
+        return WebResponse.with_text(503, "chưa được")
 
     feeder = Feeder(ONE, here, clock)
-    feeder._doors[0].add, well = away, feeder._doors[0].add
+    feeder._links[0].add_checkpoint, well = away, feeder._links[0].add_checkpoint
     begun = clock.now
     while clock.now < begun + 1000:
         assert feeder.collect_cosignatures(TREE.note(700), TREE.read) == ()
         clock.now += 1
     assert [at - begun for at in asked] == [0, 1, 3, 7, *range(15, 1000, 15)]
-    feeder._doors[0].add = well
+    feeder._links[0].add_checkpoint = well
     clock.now += 15
     assert feeder.collect_cosignatures(TREE.note(700), TREE.read)
     assert feeder.troubles == {}
@@ -178,7 +180,7 @@ def test_one_that_is_away_is_asked_ever_more_seldom_and_forgiven(here, clock):
 
 def test_one_that_is_back_is_found_without_a_new_checkpoint(here, clock):
     feeder = Feeder(ONE, here, clock)
-    feeder._away(feeder._doors[0], "không trả lời")
+    feeder._back_off(feeder._links[0], "không trả lời")
     clock.now += 1
     feeder.ask_again(TREE.note(700), TREE.read)
     assert (feeder.troubles, here.last(ORIGIN).size) == ({}, 700)
@@ -212,11 +214,11 @@ def test_a_witness_without_an_address_whose_key_is_not_here_is_told(clock):
 
 def test_what_a_witness_keeps_counts_only_under_its_own_signature(here, clock):
     feeder = Feeder(ONE, here, clock)
-    assert feeder.kept(ORIGIN) == {}
+    assert feeder.last_cosigned(ORIGIN) == {}
     here.add(TREE.to_cosign(0, 300))
-    assert feeder.kept(ORIGIN)["một"] == TREE.checkpoint(300)
+    assert feeder.last_cosigned(ORIGIN)["một"] == TREE.checkpoint(300)
     pretender = policy(f"witness một {SECOND.vkey}")
     stranger = Feeder(pretender, None, clock)
-    stranger._doors[0].last = feeder._doors[0].last
-    assert stranger.kept(ORIGIN) == {}
+    stranger._links[0].fetch_checkpoint = feeder._links[0].fetch_checkpoint
+    assert stranger.last_cosigned(ORIGIN) == {}
     assert "không có chữ ký của khóa" in stranger.troubles["một"].words

@@ -12,7 +12,7 @@ from ledger.aggregates.unit import Unit
 from ledger.log.alarm import CannotRun
 from ledger.log.entry_checks import connect_to_journal
 from ledger.log.home import SecondLog, move_home
-from ledger.log.tree_state import growing_file
+from ledger.log.tree_state import tree_state_file
 from ledger.operations import bootstrap
 from ledger.operations.health import ServiceHealth, ServicePart
 from ledger.operations.probes import LATE_SECONDS, why_unproven
@@ -125,7 +125,7 @@ def test_a_log_of_an_earlier_release_goes_on_and_is_not_left_behind(logged, tmp_
     logged.round()
     data = tmp_path / "earlier"
     shutil.copytree(logged.directory, data / "log")
-    with closing(sqlite3.connect(growing_file(data / "log"))) as state:
+    with closing(sqlite3.connect(tree_state_file(data / "log"))) as state:
         state.execute("pragma journal_mode = wal")
     with pytest.raises(CannotRun, match="nhật ký của sổ còn ở"):
         bootstrap.settle_log(
@@ -134,7 +134,7 @@ def test_a_log_of_an_earlier_release_goes_on_and_is_not_left_behind(logged, tmp_
     head, host = logged.record(2), Host(logged.stand, data)
     assert host.log().catch_up()
     assert bootstrap.log_view(host.settings).sizes() == [head - 2, head]
-    with closing(sqlite3.connect(growing_file(data / "log"))) as state:
+    with closing(sqlite3.connect(tree_state_file(data / "log"))) as state:
         assert state.execute("pragma journal_mode").fetchone() == ("delete",)
 
 

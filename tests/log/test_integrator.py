@@ -12,9 +12,9 @@ import pytest
 from ledger.log.alarm import Alarm
 from ledger.log.checker_processes import Checkers
 from ledger.log.entry_checks import Trust
-from ledger.log.integrator import Elsewhere
-from ledger.log.tree_state import Growing, growing_file
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.log.integrator import IntegratorBusy
+from ledger.log.tree_state import IntegratedTree, tree_state_file
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import commitment_to
 from ledger.proofs.signing.promises import PromiseReader
@@ -56,8 +56,8 @@ def test_the_root_is_known_between_integration_and_the_next_checkpoint(logged):
 
 
 def test_many_waiting_are_checked_by_several_processes(logged, monkeypatch):
-    monkeypatch.setattr("ledger.log.integrator.MANY", 100)
-    monkeypatch.setattr("ledger.log.integrator.RUN", RUN)
+    monkeypatch.setattr("ledger.log.integrator.PARALLEL_THRESHOLD", 100)
+    monkeypatch.setattr("ledger.log.integrator.BATCH_SIZE", RUN)
     head = logged.record(RUN + 150, units=50)
     assert integrated(logged, processes=2) == head
     logged.round()
@@ -68,10 +68,10 @@ def test_of_two_integrators_one_works(logged):
     logged.record(3)
     with logged.integrator() as first:
         first.catch_up()
-        with pytest.raises(Elsewhere, match="đang giữ nhật ký"), logged.integrator():
+        with pytest.raises(IntegratorBusy, match="đang giữ nhật ký"), logged.integrator():
             pass
         other = Logged(logged.stand, logged.directory.with_name("khac"))
-        with other.integrator() as second, pytest.raises(Elsewhere, match="đang tích hợp"):
+        with other.integrator() as second, pytest.raises(IntegratorBusy, match="đang tích hợp"):
             second.catch_up()
     assert integrated(logged) == 3
 
@@ -326,7 +326,7 @@ def test_who_reads_the_memory_while_it_grows_sees_one_state_of_it(logged):
     integrated(logged)
     logged.record(10)
 
-    file, answers = growing_file(logged.directory), []
+    file, answers = tree_state_file(logged.directory), []
 
     def meanwhile(sql):
         """Between the reader's two statements, a writer has to wait."""
@@ -337,7 +337,7 @@ def test_who_reads_the_memory_while_it_grows_sees_one_state_of_it(logged):
                 except sqlite3.OperationalError as error:
                     answers.append(error.sqlite_errorname)
 
-    with closing(Growing(file)) as reader:
+    with closing(IntegratedTree(file)) as reader:
         reader._connection.set_trace_callback(meanwhile)
         reader.load()
         assert (reader.size, len(reader._edge[0]) // HASH_BYTES) == (10, 10)
@@ -389,8 +389,8 @@ def many(postgres, template, tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize("position", [1, RUN, RUN + 1, RUN + 120])
 def test_several_processes_stop_at_the_first_fault(many, monkeypatch, position):
-    monkeypatch.setattr("ledger.log.integrator.MANY", 100)
-    monkeypatch.setattr("ledger.log.integrator.RUN", RUN)
+    monkeypatch.setattr("ledger.log.integrator.PARALLEL_THRESHOLD", 100)
+    monkeypatch.setattr("ledger.log.integrator.BATCH_SIZE", RUN)
     for spoilt in (position, RUN + 140):
         as_superuser(
             many.stand,
@@ -405,20 +405,20 @@ def test_several_processes_stop_at_the_first_fault(many, monkeypatch, position):
 def test_processes_whose_database_is_away_say_so(logged):
     logged.record(3)
     with Checkers(logged.stand.service, TRUST, 2) as checkers:
-        assert [len(leaves) for leaves, _ in checkers.checked([(1, 2), (3, 3)])] == [2, 1]
+        assert [len(leaves) for leaves, _ in checkers.check_spans([(1, 2), (3, 3)])] == [2, 1]
         with psycopg.connect(logged.stand.owner, autocommit=True) as owner:
             owner.execute(
                 "select pg_terminate_backend(pid) from pg_stat_activity"
                 " where datname = current_database() and application_name = 'thidua log'"
             )
         with pytest.raises(psycopg.OperationalError):
-            list(checkers.checked([(1, 2), (3, 3)]))
+            list(checkers.check_spans([(1, 2), (3, 3)]))
 
 
 def test_a_process_that_is_killed_is_not_taken_for_an_answer(logged):
     logged.record(3)
     with Checkers(logged.stand.service, TRUST, 1) as checkers:
-        assert list(checkers.checked([(1, 2)]))
-        checkers._running[0].kill()
+        assert list(checkers.check_spans([(1, 2)]))
+        checkers._processes[0].kill()
         with pytest.raises(BrokenPipeError):
-            list(checkers.checked([(1, 2)]))
+            list(checkers.check_spans([(1, 2)]))

@@ -19,9 +19,9 @@ from ledger.log.advice import ALARMS, TROUBLES
 from ledger.log.alarm import Alarm, CannotRun
 from ledger.log.guard import LedgerBehind
 from ledger.log.rebuilding import rebuild
-from ledger.log.running import Running
+from ledger.log.running import LogThread
 from ledger.log.signer import Signer, SignerAway
-from ledger.log.timestamps import StampAway
+from ledger.log.timestamps import TimestampUnavailable
 from ledger.log.view import Proven
 from ledger.log.web import WebResponse
 from ledger.proofs.merkle.note import Note, sign
@@ -68,7 +68,7 @@ def test_what_is_recorded_is_published_with_who_witnessed_it_and_when(logged):
     assert logged.round() == set()
     logged.sound()
     state = logged.view.state(5)
-    assert (state.state, state.size, state.alone) == (Proven.WITNESSED, 5, True)
+    assert (state.state, state.size, state.has_only_local_witnesses) == (Proven.WITNESSED, 5, True)
     assert [(w.name, int(w.at.timestamp())) for w in state.witnesses] == [
         ("nhan-chung-tai-cho", logged.clock.now)
     ]
@@ -83,7 +83,7 @@ def test_what_is_recorded_is_published_with_who_witnessed_it_and_when(logged):
 
 
 def test_in_its_thread_it_publishes_by_itself_and_ends_when_told(logged):
-    with Running(logged.log(), every=0.02):
+    with LogThread(logged.log(), every=0.02):
         head = logged.record(30)
         until(lambda: logged.view.size() == head)
         head = logged.record(3)
@@ -96,9 +96,9 @@ def test_a_second_one_says_that_it_waits_and_takes_over(logged):
     logged.record(3)
     said = []
     with ExitStack() as first:
-        first.enter_context(Running(logged.log(), every=0.02))
+        first.enter_context(LogThread(logged.log(), every=0.02))
         until(lambda: logged.view.size() == 3)
-        with Running(logged.log(), every=0.02, say=said.append):
+        with LogThread(logged.log(), every=0.02, say=said.append):
             until(lambda: said)
             first.close()
             head = logged.record(2)
@@ -112,7 +112,7 @@ def test_a_second_one_says_that_it_waits_and_takes_over(logged):
 def test_without_enough_witnesses_nothing_is_published_and_everything_else_goes_on(logged):
     logged.record(3)
     away = logged.witness()
-    working, answers = away.add, [lambda _: WebResponse.saying(503, "đang bảo trì")]
+    working, answers = away.add, [lambda _: WebResponse.with_text(503, "đang bảo trì")]
 
     def now(body):
         return answers[0](body)
@@ -228,7 +228,7 @@ def test_a_start_on_a_full_disk_may_be_tried_again(logged, monkeypatch):
             memory.execute("pragma max_page_count = 1")
             memory.execute("insert into t values (zeroblob(100000))")
 
-    monkeypatch.setattr(guard, "Growing", full)
+    monkeypatch.setattr(guard, "IntegratedTree", full)
     with pytest.raises(OSError, match="giải phóng đĩa"):
         log.refuse_behind(logged.stand.service)
 
@@ -274,7 +274,7 @@ def test_a_database_that_is_away_is_waited_for(logged):
 
 def test_without_a_stamp_a_checkpoint_is_published_all_the_same(logged):
     def away(_):
-        raise StampAway("mất mạng")
+        raise TimestampUnavailable("mất mạng")
 
     logged.record(3)
     assert logged.round(stamp=away) == {"STAMP_AWAY"}
@@ -299,7 +299,7 @@ def test_an_alarm_stops_it_says_why_and_is_looked_at_first_after_a_start(spoiled
         spoiled.stand,
         "update ledger.events set topic = rtrim(topic, 'x') where notification_id = 5",
     )
-    with Running(spoiled.log(), every=0.02):
+    with LogThread(spoiled.log(), every=0.02):
         until(lambda: spoiled.view.size() == 6)
     assert spoiled.view.alarm() is None
     assert len((spoiled.directory / "alarms.jsonl").read_text().splitlines()) == 2
@@ -318,7 +318,7 @@ def test_a_spoiled_memory_is_an_alarm_and_is_made_again_from_the_ledger(logged):
         logged.log().refuse_behind(logged.stand.service)
     shutil.rmtree(logged.directory / "integrator")
     logged.record(1)
-    with Running(logged.log(), every=0.02):
+    with LogThread(logged.log(), every=0.02):
         until(lambda: logged.view.size() == 301)
     assert logged.view.alarm() is None
     logged.sound()

@@ -11,15 +11,15 @@ from ledger.kernel import durable
 from ledger.log.serving import signer_app
 from ledger.log.signer import (
     RemoteSigner,
-    Signed,
+    SignedTree,
     Signer,
     SignerAway,
     SignerRefuses,
     SignerStateLost,
     SignRequest,
 )
-from ledger.proofs.merkle.note import signed_with
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.note import is_signed_with
+from ledger.proofs.merkle.strict_parsing import MalformedText
 from ledger.proofs.merkle.tree import EMPTY_ROOT
 from ledger.proofs.signing.signatures import verify
 from tests.log.trees import LOG, ORIGIN, OTHER, Tree, served
@@ -36,12 +36,12 @@ def signer(tmp_path):
 
 def signs(signer, request):
     line = signer.sign(request)
-    assert signed_with(request.checkpoint.text(), line, LOG.verifier, verify)
+    assert is_signed_with(request.checkpoint.text(), line, LOG.verifier, verify)
     return signer.last().size
 
 
 def test_it_signs_a_tree_that_grows(signer):
-    assert signer.last() == Signed(0, EMPTY_ROOT)
+    assert signer.last() == SignedTree(0, EMPTY_ROOT)
     assert [
         signs(signer, TREE.to_sign(old, new)) for old, new in ((0, 1), (1, 300), (300, 700))
     ] == [

@@ -7,7 +7,7 @@ import pytest
 
 from ledger.log.view import LogView, Proven
 from ledger.proofs.merkle.proofs import verify_consistency, verify_inclusion
-from ledger.proofs.merkle.reading import MerkleError, ProofError
+from ledger.proofs.merkle.strict_parsing import MerkleError, ProofError
 from ledger.proofs.merkle.tiles import tile_path
 from ledger.proofs.merkle.tree import leaf_hash, leaf_hashes, root_of
 from ledger.proofs.signing.signatures import verify
@@ -35,7 +35,7 @@ def test_each_position_says_how_far_its_proof_has_come(made: Made) -> None:
     told = view.state(300)
     assert (told.state, told.size) == (Proven.WITNESSED, 300)
     assert [(w.name, w.here) for w in told.witnesses] == [("thanh-tra", True)]
-    assert told.alone
+    assert told.has_only_local_witnesses
     assert view.state(301).state is Proven.INTEGRATED
     assert view.state(306).state is Proven.RECORDED
 
@@ -52,7 +52,7 @@ def test_a_witness_with_an_address_of_its_own_is_not_here(tmp_path: Path) -> Non
     made = Made(tmp_path, "https://thanh-tra.vi-du/")
     made.integrate(1)
     made.publish()
-    assert not LogView(tmp_path, verify).state(1).alone
+    assert not LogView(tmp_path, verify).state(1).has_only_local_witnesses
 
 
 @pytest.mark.parametrize("size", [1, 2, 255, 256, 257, 700])

@@ -6,10 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from ledger.log.serving import witness_app
-from ledger.log.web import PLAIN, below, send_request
+from ledger.log.web import PLAIN, join_url, send_request
 from ledger.log.witness import Witness, WitnessStateLost
-from ledger.proofs.merkle.note import Note, open_note, signed_with
-from ledger.proofs.merkle.reading import TEXT_BYTES
+from ledger.proofs.merkle.note import Note, is_signed_with, open_note
+from ledger.proofs.merkle.strict_parsing import MAX_TEXT_BYTES
 from ledger.proofs.merkle.witnessing import SIZE_TYPE, checkpoint_path, read_signatures, read_size
 from ledger.proofs.signing.keys import SigningKey
 from ledger.proofs.signing.signatures import verify
@@ -29,7 +29,7 @@ def cosigned(answer, size):
     assert answer.status == 200
     (line,) = read_signatures(answer.body)
     text = TREE.checkpoint(size).text()
-    assert signed_with(text, line, WITNESS.verifier, verify)
+    assert is_signed_with(text, line, WITNESS.verifier, verify)
     return line.cosigned_at()
 
 
@@ -42,10 +42,10 @@ def test_it_cosigns_a_log_that_grows_and_says_when(witness, clock):
 
 
 def test_it_serves_the_last_checkpoint_with_the_logs_signature_and_its_own(witness):
-    assert witness.served(checkpoint_path(ORIGIN)).status == 404
+    assert witness.checkpoint_response(checkpoint_path(ORIGIN)).status == 404
     other = SigningKey.new(ORIGIN)
     witness.add(TREE.to_cosign(0, 300, other, LOG))
-    answer = witness.served(checkpoint_path(ORIGIN))
+    answer = witness.checkpoint_response(checkpoint_path(ORIGIN))
     note = Note.parse(answer.body)
     assert note.text == TREE.checkpoint(300).text()
     assert len(note.signatures) == 2
@@ -148,14 +148,14 @@ def test_of_two_trees_at_once_one_is_cosigned(witness):
 
 def test_over_http(witness):
     with served(witness_app(witness)) as address:
-        add = below(address, "add-checkpoint")
-        assert send_request(below(address, checkpoint_path(ORIGIN))).status == 404
+        add = join_url(address, "add-checkpoint")
+        assert send_request(join_url(address, checkpoint_path(ORIGIN))).status == 404
         assert cosigned(send_request(add, TREE.to_cosign(0, 300)), 300)
         answer = send_request(add, TREE.to_cosign(0, 700))
         assert (answer.status, answer.body, answer.media_type) == (409, b"300\n", SIZE_TYPE)
         assert send_request(add, FORK.to_cosign(300, 700)).status == 422
-        kept = send_request(below(address, checkpoint_path(ORIGIN)))
+        kept = send_request(join_url(address, checkpoint_path(ORIGIN)))
         assert Note.parse(kept.body).text == TREE.checkpoint(300).text()
         assert kept.media_type == PLAIN.partition(";")[0]
-        assert send_request(add, b"x" * (TEXT_BYTES + 1)).status == 400
-        assert send_request(below(address, "..%2f..%2fetc")).status == 404
+        assert send_request(add, b"x" * (MAX_TEXT_BYTES + 1)).status == 400
+        assert send_request(join_url(address, "..%2f..%2fetc")).status == 404

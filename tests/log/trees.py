@@ -8,7 +8,7 @@ from starlette.applications import Starlette
 from starlette.responses import Response
 from starlette.routing import Route
 
-from api.main import address_of, listening
+from api.main import address_of, bind_listener
 from ledger.log.signer import SignRequest
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.cosignature import COSIGNATURE
@@ -70,7 +70,7 @@ class Tree:
 @contextmanager
 def served(app):
     """An application on a real socket of the loopback; yields its address."""
-    made = listening("127.0.0.1", 0)
+    made = bind_listener("127.0.0.1", 0)
     server = uvicorn.Server(uvicorn.Config(app, log_level="error", access_log=False))
     thread = Thread(target=server.run, kwargs={"sockets": [made]})
     thread.start()

@@ -44,7 +44,7 @@ def mail(server):
         THIDUA_MAIL_FROM="Phòng Nội vụ <thidua@don-vi.example>",
         THIDUA_PUBLIC_URL=ADDRESS,
     )
-    return Mail.by(settings)
+    return Mail.from_settings(settings)
 
 
 @pytest.fixture
@@ -280,7 +280,7 @@ def test_failures_are_on_the_board_of_the_administrator_and_the_standing_body_on
 
 def test_letters_of_a_trial_are_appended_to_a_file_for_everybody(ledger, tmp_path):
     file = tmp_path / "thu.txt"
-    mail = Mail.by(Settings(_env_file=None, THIDUA_MAIL_FILE=str(file)))
+    mail = Mail.from_settings(Settings(_env_file=None, THIDUA_MAIL_FILE=str(file)))
     queue_due(
         ledger,
         TUESDAY,
@@ -307,13 +307,13 @@ def test_a_password_is_only_sent_over_a_protected_connection(
     one_letter(ledger)
     bare = Settings(_env_file=None, THIDUA_SMTP=f"smtp://127.0.0.1:{server.port}", **given)
     with pytest.raises(smtplib.SMTPNotSupportedError):
-        deliver(ledger, Mail.by(bare))
+        deliver(ledger, Mail.from_settings(bare))
     assert not any(line.startswith("AUTH") for line in server.said)
     monkeypatch.setenv("SSL_CERT_FILE", str(root))
     one_letter(ledger)
     with mail_server(context) as safe:
         at = f"smtp://127.0.0.1:{safe.port}"
-        deliver(ledger, Mail.by(Settings(_env_file=None, THIDUA_SMTP=at, **given)))
+        deliver(ledger, Mail.from_settings(Settings(_env_file=None, THIDUA_SMTP=at, **given)))
         assert len(safe.letters) == 1
         words = [line.split()[0].upper() for line in safe.said]
         assert words.index("STARTTLS") < words.index("AUTH") < words.index("DATA")
@@ -333,7 +333,9 @@ def test_the_administrator_reads_why_the_mail_server_took_nothing(
     server.answers |= answers
     one_letter(ledger)
     with pytest.raises(OSError) as failed:  # noqa: PT011 — smtplib's own
-        deliver(ledger, mail._replace(way=mail.way._replace(user="thidua", password="x")))
+        deliver(
+            ledger, mail._replace(transport=mail.transport._replace(user="thidua", password="x"))
+        )
     assert says in cause(failed.value)
     assert letters.due(ledger) == []
 
@@ -350,11 +352,11 @@ def test_the_administrator_reads_why_the_mail_server_took_nothing(
 )
 def test_settings_that_do_not_fit_together_are_named(given):
     with pytest.raises(MailUnusable, match="THIDUA_"):
-        Mail.by(Settings(_env_file=None, **given))
+        Mail.from_settings(Settings(_env_file=None, **given))
 
 
 def test_without_settings_there_are_no_letters():
-    assert Mail.by(Settings(_env_file=None)) is None
+    assert Mail.from_settings(Settings(_env_file=None)) is None
 
 
 def test_with_the_account_go_the_letters_that_wait(office, ledger, unit):
@@ -366,10 +368,10 @@ def test_with_the_account_go_the_letters_that_wait(office, ledger, unit):
 def test_who_is_erased_by_law_is_erased_from_the_letters_too(office, ledger, unit):
     by = Actor(person="p-thuongtruc", body="TT", role=Role.STANDING_BODY)
     law = {"law": "Luật bảo vệ dữ liệu cá nhân", "reason": "yêu cầu", "document": PAPER}
-    letters.choose(ledger, unit, wanted=False)
+    letters.set_subscription(ledger, unit, wanted=False)
     one_letter(ledger)
     for act, given in (("person.name", {"name": "Trần Văn Mẫu"}), ("person.erase", law)):
         put(ledger, act, {"council": "HD", "person": unit}, ACTIONS[act].body(**given), by=by)
-    assert letters.without_letters(ledger) == frozenset()
+    assert letters.unsubscribed_persons(ledger) == frozenset()
     with ledger.glancing() as connection:
         assert connection.execute("select from desk.letters").rowcount == 0

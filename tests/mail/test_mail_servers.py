@@ -81,9 +81,9 @@ def test_an_address_is_checked_when_it_is_changed(ledger, unit):
 )
 def test_settings_with_which_no_letter_could_be_sent_are_named_at_the_start(given):
     sound = {"THIDUA_SMTP": "smtp://thu.example", "THIDUA_MAIL_FROM": "thidua@localhost"}
-    assert Mail.by(Settings(_env_file=None, **sound))
+    assert Mail.from_settings(Settings(_env_file=None, **sound))
     with pytest.raises(MailUnusable, match=next(iter(given))):
-        Mail.by(Settings(_env_file=None, **sound | given))
+        Mail.from_settings(Settings(_env_file=None, **sound | given))
 
 
 def test_a_stored_address_that_cannot_be_written_ends_its_own_letter_only(
@@ -119,7 +119,7 @@ def test_waiting_letters_are_sent_even_if_new_ones_cannot_be_queued(
 
     one_letter(ledger)
     as_owner(office, "alter table desk.letter_rounds rename upto to gone")
-    with delivering(ledger, mail._replace(way=Watched(tmp_path)), failures.append):
+    with delivering(ledger, mail._replace(transport=Watched(tmp_path)), failures.append):
         assert taken.wait(30)
     assert [type(failure) for failure in failures] == [psycopg.errors.UndefinedColumn]
 
@@ -214,7 +214,7 @@ def test_letters_wait_four_days_for_a_server_that_is_away_and_use_no_try(
     one_letter(ledger)
     with socket.socket() as deaf:
         deaf.bind(("127.0.0.1", 0))
-        away = mail._replace(way=mail.way._replace(port=deaf.getsockname()[1]))
+        away = mail._replace(transport=mail.transport._replace(port=deaf.getsockname()[1]))
         for _ in range(8):
             assert letters.unsent(ledger) == []
             with pytest.raises(ConnectionRefusedError):
@@ -276,7 +276,7 @@ def test_the_address_in_list_unsubscribe_stops_letters_without_signing_in(
     assert "Ngừng gửi thư cho tôi" in Read(program.get(address)).main.text
     for other in (address[:-1], address[:-1] + ("1" if address.endswith("0") else "0")):
         assert program.post(other).status_code == 404
-    assert letters.without_letters(ledger) == set()
+    assert letters.unsubscribed_persons(ledger) == set()
     stopped = program.post(address, data={"List-Unsubscribe": "One-Click"}, follow_redirects=False)
     assert "Đã ngừng gửi thư" in Read(stopped).main.text
-    assert letters.without_letters(ledger) == {unit}
+    assert letters.unsubscribed_persons(ledger) == {unit}

@@ -114,7 +114,7 @@ def test_what_is_installed_says_what_it_is_and_that_it_is_typed():
 def root(monkeypatch, tmp_path):
     """Root, with the program in a virtual environment; `tmp_path` is its place for data."""
     monkeypatch.setattr(settings.os, "geteuid", lambda: 0)
-    monkeypatch.setattr(settings, "_ROOTS_PLACE", tmp_path)
+    monkeypatch.setattr(settings, "_ROOT_DATA_PARENT", tmp_path)
     monkeypatch.setattr(settings, "_CLONE", tmp_path / "venv-2" / "site-packages")
     return tmp_path
 

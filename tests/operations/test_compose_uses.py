@@ -17,7 +17,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
-from api.opening import MEND_FIRST
+from api.opening import EXIT_FIX_FIRST
 from ledger.journal.server.programs import Programs, account_for
 from tests import server
 from tests.operations.test_compose import FILE
@@ -104,7 +104,7 @@ def test_compose_accepts_the_use_and_the_service_starts_with_what_it_yields(fold
             refused = subprocess.run(
                 serve, env=changed, capture_output=True, text=True, check=False, timeout=60
             )
-            assert (refused.returncode, "DATABASE_URL" in refused.stderr) == (MEND_FIRST, False)
+            assert (refused.returncode, "DATABASE_URL" in refused.stderr) == (EXIT_FIX_FIRST, False)
             assert "POSTGRES_PASSWORD" in refused.stderr
             process = subprocess.Popen(serve, env=ledger, stdout=subprocess.PIPE, text=True)
             stack.callback(stack.enter_context(process).terminate)

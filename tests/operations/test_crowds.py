@@ -12,8 +12,8 @@ from tests.operations.running import PROGRAM, running
 pytestmark = pytest.mark.slow
 
 IMPATIENT = (
-    "from api.connections import PATIENCE, Waiting;"
-    "PATIENCE.update({Waiting.HEAD: 1, Waiting.BODY: 1, Waiting.READER: 1, Waiting.CLOSING: 1});"
+    "from api.connections import PATIENCE, WaitStage;"
+    "PATIENCE.update({WaitStage.HEAD: 1, WaitStage.BODY: 1, WaitStage.READER: 1, WaitStage.CLOSING: 1});"
 )
 """Waits as the service does, and not as long."""
 HEAD = b"POST /v1/assessments HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"

@@ -7,9 +7,9 @@ import psycopg
 import pytest
 
 from api.opening import ServedLedger, believed
-from ledger.kernel.patience import within
+from ledger.kernel.time_limit import call_with_timeout
 from ledger.operations.bootstrap import addresses, promise_file
-from ledger.operations.failed_acts import failed_act, note_failed_act, size_of
+from ledger.operations.failed_acts import failed_act, note_failed_act, promises_size
 from ledger.operations.health import ServicePart
 from ledger.operations.hosting.state import state_of
 from tests.failover.cluster import until
@@ -51,7 +51,7 @@ def test_a_slow_start_is_no_late_checkpoint_unless_the_log_ran_meanwhile(
 
         def fill_for_a_minute(*_):
             found(register, "an")
-            served.health._began -= 60
+            served.health._log_started_at -= 60
 
         assert served.check(where, fill_for_a_minute).catch_up()
         assert (ServicePart.CHECKPOINT in served.health.faults()) is is_late
@@ -62,8 +62,10 @@ def test_a_failed_act_is_rehearsed_until_that_works(register):
     promises = promise_file(settings)
     with psycopg.connect(settings.database_url) as forgotten:
         forgotten.execute("select from ledger.head for update")
-        note_failed_act(promises, size_of(promises))
-        assert "đang giữ sổ" in state_of(register, "an", sparing=True).unwell[ServicePart.ACTS]
+        note_failed_act(promises, promises_size(promises))
+        assert (
+            "đang giữ sổ" in state_of(register, "an", sparing=True).faults_by_part[ServicePart.ACTS]
+        )
     state = state_of(register, "an")
     assert (state.faults, state.stage, failed_act(promises)) == ([], "EMPTY", None)
 
@@ -72,7 +74,7 @@ def test_what_hangs_keeps_one_thread():
     before, mended = active_count(), Event()
     for _ in range(50):
         with pytest.raises(TimeoutError):
-            within(0, mended, mended.wait)
+            call_with_timeout(0, mended, mended.wait)
     assert active_count() < before + 10
     mended.set()
-    assert within(60, mended, mended.wait) is True
+    assert call_with_timeout(60, mended, mended.wait) is True

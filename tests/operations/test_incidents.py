@@ -293,7 +293,7 @@ def test_a_fault_of_the_program_is_a_line_with_the_request_and_a_traceback_witho
         (line,) = service.lines("sự cố")
         assert answers[0].json()["request_id"] in line
         assert re.match(rf"{TIME} sự cố, lỗi của chương trình tại \w+\.py:\d+: ", line)
-        assert 'kept.py", line' in service.said()
+        assert 'query_cache.py", line' in service.said()
         assert ADMIN not in service.said()
 
 

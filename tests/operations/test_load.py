@@ -14,7 +14,7 @@ import httpx2
 import psycopg
 import pytest
 
-from api.desk.forms.sent import ROWS
+from api.desk.forms.submissions import ROWS
 from api.heavy_work import FILES
 from api.main import GRACE_SECONDS
 from api.workers import STOP_SECONDS
@@ -55,7 +55,7 @@ def papers_waiting(settings):
 
 def test_heavy_work_waits_in_a_bounded_queue_and_keeps_nobody_else_waiting(web, settings, tmp_path):  # noqa: F811
     web.submitted()
-    room, beyond = FILES.at_once + FILES.waiting, 3
+    room, beyond = FILES.at_once + FILES.max_waiting, 3
     with (
         running(tmp_path, **settings) as service,
         client_of(service) as client,

@@ -12,7 +12,7 @@ import pytest
 
 from ledger import cli
 from ledger.importing.season_files import init
-from ledger.journal.server.passwords import Login, keep
+from ledger.journal.server.passwords import Login, store_login
 from ledger.log.alarm import CannotRun
 from ledger.operations import bootstrap
 from ledger.operations.bootstrap import addresses, keyring
@@ -66,7 +66,7 @@ STARTING = [("serve",), ("init", "p-quantri:PNV"), ("migrate",)]
 
 @pytest.mark.parametrize("words", [*READING, *STARTING], ids=" ".join)
 def test_beside_the_password_of_a_given_database_no_command_makes_another(thidua, data, words):
-    keep(data, Login("thidua_app_thidua", "mật khẩu"))
+    store_login(data, Login("thidua_app_thidua", "mật khẩu"))
     status, said = thidua(*words)
     assert status in {1, 2}
     assert "thiếu DATABASE_URL" in said
@@ -108,7 +108,7 @@ def test_an_embedded_database_that_an_earlier_release_made_by_mistake_is_not_tak
     thidua, data
 ):
     assert thidua("migrate")[0] == 0
-    keep(data, Login("thidua_app_thidua", "mật khẩu"))
+    store_login(data, Login("thidua_app_thidua", "mật khẩu"))
     for words in (("verify",), ("backup", data / "so.backup"), ("serve",)):
         status, said = thidua(*words)
         assert status in {1, 2}

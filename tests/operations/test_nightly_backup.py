@@ -38,7 +38,7 @@ def shown(upgraded):  # noqa: F811
         app, metrics = application(ledger, demo=False), Metrics(lambda: ledger)
 
         def to(person):
-            age = values(metrics.written("text/plain")[0].decode())[AGE]
+            age = values(metrics.render("text/plain")[0].decode())[AGE]
             return seated(app, ledger, person).read("/").main, age
 
         yield to

@@ -64,7 +64,6 @@ class Official:
 
     def __init__(self, browser, address: str) -> None:
         self.page = browser.new_context(locale="vi-VN").new_page()
-        self.page.set_default_timeout(20_000)
         self.clicks = 1  # the address itself
         self.page.goto(address)
 

@@ -14,13 +14,13 @@ from starlette.responses import PlainTextResponse
 from starlette.routing import Route
 
 from api.app import create_app
-from api.desk.forms import sent
-from api.pages.inspecting import proving
+from api.desk.forms import submissions
+from api.pages.inspecting import evidence_bundles
 from api.sign_in.identity import identity
 from api.sign_in.provider import HINT_LENGTH
 from api.sign_in.sessions import SECURE_COOKIE
 from ledger.desk.drafts.paper_files import FILE_BYTES
-from ledger.projections.definition import MAKES_ROWS
+from ledger.projections.code_fingerprint import ROW_SOURCE_PATHS
 from ledger.tables.files.limits import MEGABYTE, MOST_BYTES
 from tests.api.test_identity import settings
 from tests.operations.test_deploying import (  # noqa: F401 — a fixture among them
@@ -40,7 +40,9 @@ from tests.sign_in.test_token_endpoint import small_provider
 )
 def test_a_proxy_takes_the_largest_upload_that_a_page_takes(file, limit):
     [megabytes] = re.findall(limit, (DEPLOY / file).read_text())
-    largest = max(MOST_BYTES, FILE_BYTES, sent.SENT_BYTES, proving.SENT_BYTES)
+    largest = max(
+        MOST_BYTES, FILE_BYTES, submissions.SUBMISSION_BYTES, evidence_bundles.MAX_BUNDLE_BYTES
+    )
     assert largest + MEGABYTE < int(megabytes) * MEGABYTE < 2 * largest
 
 
@@ -61,7 +63,7 @@ def test_the_file_for_two_hosts_has_all_that_the_file_for_one_has(one, two):
 def test_the_runbook_compares_all_code_that_forbids_two_releases_at_once():
     runbook = (DEPLOY.parent / "operator" / "two-hosts.md").read_text().replace("\\\n", "")
     [paths] = re.findall(r"git diff .* -- (.*)", runbook)
-    assert {*paths.split()} == {f"ledger/{part}" for part in (*MAKES_ROWS, "journal/schema")}
+    assert {*paths.split()} == {f"ledger/{part}" for part in (*ROW_SOURCE_PATHS, "journal/schema")}
 
 
 @contextmanager

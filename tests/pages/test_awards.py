@@ -6,9 +6,9 @@ import pytest
 from starlette.testclient import TestClient
 
 from api.pages.awarding.pipeline import pipeline_of
-from ledger.aggregates.award import Award, Received, Verdict, Votes
+from ledger.aggregates.award import Award, DossierCheck, Verdict, Votes
+from ledger.aggregates.document_register import PaperRegister
 from ledger.aggregates.guidance import DossierItem, Guidance, Quota
-from ledger.aggregates.paper import PaperRegister
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.questions.awarding.award_register import award_register
@@ -50,7 +50,7 @@ def decided(stand) -> Visit:
         ),
         lambda a: a.procedure.receive_file(
             "CITY_FLAG", received_on=date(2024, 12, 21), items=[],
-            measured=Received(DAY, ("BC",), 64),
+            measured=DossierCheck(DAY, ("BC",), 64),
         ),
         lambda a: a.decide(
             "GRANTED", "CITY_FLAG", authority="CITY", document=DECISION, verdict=verdict

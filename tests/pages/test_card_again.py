@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.scoring.units import line_begun, line_for_table
+from api.pages.scoring.units import line_for_table, row_start_html
 from ledger.aggregates.party_rating import PartyRating
 from ledger.questions.scoring.explanation import LineExplained
 from tests.pages.conftest import Visit, application
@@ -81,6 +81,6 @@ def test_the_verdicts_follow_the_card_and_the_party_rating(stand, stage):
 
 def test_the_name_of_a_criterion_is_never_markup():
     line = LineExplained(criterion="I.1", name=HOSTILE)
-    row = line_begun(line, line_for_table(line), {})
+    row = row_start_html(line, line_for_table(line), {})
     assert "<script>" not in row
     assert "I.1. Thiếu biên bản &lt;script&gt;" in row

@@ -8,9 +8,9 @@ from urllib.parse import urljoin
 import openpyxl
 import pytest
 
-from api.pages.inspecting.event_list import asked_in
+from api.pages.inspecting.event_list import parse_list_query
 from ledger.aggregates.scorecard import ResultNotified
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.kernel.events import EnteredInError, standing
 from ledger.kernel.values import viet
 from ledger.questions.working_year.calendar import findings_of_season, unrecorded_steps
@@ -38,7 +38,9 @@ def rows_from(visit, address: str, table: str) -> list:
 
 
 def moves(recorded):
-    return [m for m in lines_set(recorded.facts) if m.before is not None and m.before != m.after]
+    return [
+        m for m in line_movements(recorded.facts) if m.before is not None and m.before != m.after
+    ]
 
 
 @pytest.fixture(scope="module")
@@ -142,7 +144,7 @@ def test_what_is_chosen_stays_chosen_although_the_season_s_lists_lack_it(visit):
     ],
 )
 def test_a_day_may_be_a_whole_month(typed, first, last):
-    wanted = asked_in({"since": typed, "until": typed}).wanted
+    wanted = parse_list_query({"since": typed, "until": typed}).event_filter
     assert (wanted.since, wanted.until) == (first, last)
 
 
@@ -257,7 +259,7 @@ def test_two_units_stand_side_by_side_with_what_changed_each_figure(visit, every
 
 
 def test_a_month_alone_is_that_month_and_not_all_that_came_after(visit):
-    assert asked_in({"since": "2/2024"}).wanted.until == date(2024, 2, 29)
-    assert asked_in({"since": "01/02/2024"}).wanted.until is None
+    assert parse_list_query({"since": "2/2024"}).event_filter.until == date(2024, 2, 29)
+    assert parse_list_query({"since": "01/02/2024"}).event_filter.until is None
     asked = visit.read(f"{EVENTS}?since=12/2024").main.one(class_="head").text
     assert "Trong tháng 12/2024" in asked

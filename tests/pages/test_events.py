@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from api.pages.inspecting.facts import DrawnValue, describe_value, rows
+from api.pages.inspecting.event_fields import DrawnValue, describe_value, fact_rows
 from ledger.aggregates.dispute.hearing import CardHeard, FindingHeard, SessionHeard, StepHeard
 from ledger.aggregates.issued_regulation import OwnNames
 from ledger.aggregates.year import Reminded
@@ -61,7 +61,7 @@ def test_no_event_page_of_a_season_shows_a_raw_code_or_an_english_label(visit):
 
 @pytest.mark.parametrize("topic", sorted(TOPICS))
 def test_no_kind_of_event_shows_a_raw_code_or_an_english_label(topic):
-    said = [*drawn(DrawnValue("rows", rows(sample(TOPICS[topic]))))]
+    said = [*drawn(DrawnValue("rows", fact_rows(sample(TOPICS[topic]))))]
     kinds = (*TOPICS.values(), OwnNames)  # a sample's free text is the name of its field
     own = {name for kind in kinds for name in kind.model_fields}
     assert [code for one in said for code in codes_in(one, own)] == []
@@ -82,4 +82,4 @@ def test_codes_of_open_lists_and_streams_are_shown_by_their_names():
 def test_what_only_programs_need_is_left_out():
     finding = sample(FindingHeard)
     assert finding.code
-    assert "Mã" not in [row.label for row in rows(finding)]
+    assert "Mã" not in [row.label for row in fact_rows(finding)]

@@ -9,10 +9,10 @@ from starlette.testclient import TestClient
 
 from ledger.aggregates.dispute import Dispute
 from ledger.journal.journal import Act, Mandate
-from ledger.questions.disagreements.hearing import prepare_hearing, procedure_heard
+from ledger.questions.disagreements.hearing import prepare_hearing, procedure_findings
 from ledger.questions.organising.directory import names_now
-from ledger.questions.plain_words import for_officials
-from ledger.questions.working_year.dossier import Upto
+from ledger.questions.plain_words import reword_for_officials
+from ledger.questions.working_year.dossier import JournalUpToCut
 from tests import server
 from tests.opening import open_ledger
 from tests.pages.conftest import Visit, application, with_story
@@ -32,11 +32,11 @@ def again(postgres, template):
         journal = ledger.journal
         journal.decide(Dispute, DISPUTE, lambda d: d.reopen(reason="Tài liệu mới"), under=under)
         at, _ = journal.head()
-        found = procedure_heard(DISPUTE, partial(Upto, journal), "C1", at, under.on)
+        found = procedure_findings(DISPUTE, partial(JournalUpToCut, journal), "C1", at, under.on)
         file, sha256, _ = prepare_hearing(DISPUTE, journal.histories, found)
         report = lambda d: (  # noqa: E731
             d.escalate("PA", "HEAD", reason="Chưa thống nhất"),
-            lambda first: d.freeze(file, sha256, escalated=first),
+            lambda first: d.freeze_hearing_file(file, sha256, escalated=first),
         )
         journal.record([Act(Dispute, DISPUTE, report)], under=under)
         app = application(ledger)
@@ -64,7 +64,7 @@ def test_the_page_shows_the_findings_of_procedure_that_were_frozen(again):
     names = names_now(again.ledger)
     assert found
     for finding in found:
-        assert for_officials(finding["says"], names) in text
+        assert reword_for_officials(finding["says"], names) in text
 
 
 def test_the_event_of_the_frozen_file_has_a_page_too(again):

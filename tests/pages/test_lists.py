@@ -9,13 +9,18 @@ from typing import get_args
 
 from api.pages.awarding.pipeline import marks_of, pipeline_of
 from ledger.proofs.paper_signatures.verdicts import FAULTY
-from ledger.questions.awarding.award_register import AwardRegister, AwardTold, ContradictionTold
+from ledger.questions.awarding.award_views import AwardRegister, AwardTold, ContradictionTold
 from ledger.questions.awarding.ground_conflicts import ConflictCode
 from ledger.questions.organising import council_size
 from ledger.questions.working_year import findings
 from ledger.questions.working_year.calendar import DutyFinding
 from ledger.questions.working_year.finding_kinds import kind_by_code
-from ledger.questions.working_year.harm import TITLES, by_harm, first_to_see, serious
+from ledger.questions.working_year.finding_severity import (
+    TITLES,
+    most_urgent_by_topic,
+    open_serious_findings,
+    sorted_by_harm,
+)
 from ledger.rulebook.awarding import ContradictionCode
 from ledger.rulebook.regulation import regulation
 
@@ -54,10 +59,10 @@ def test_every_finding_that_is_not_about_a_duty_has_a_kind_and_a_title():
 def test_an_award_against_the_rules_comes_first_and_what_is_mended_last():
     late, absent, against = map(finding, ("MISSING_MODELS", "ABSENT", "AGAINST_RULES"))
     mended = finding("MOVED_AFTER_AWARD", DAY)
-    assert by_harm([mended, late, absent, against]) == [against, absent, late, mended]
-    assert serious([mended, late, absent, against]) == [against]
-    assert first_to_see([mended, late, absent]) == {"ABSENT": [absent], "DEADLINES": [late]}
-    assert first_to_see([mended]) == {"MOVED_AFTER_AWARD": [mended]}
+    assert sorted_by_harm([mended, late, absent, against]) == [against, absent, late, mended]
+    assert open_serious_findings([mended, late, absent, against]) == [against]
+    assert most_urgent_by_topic([mended, late, absent]) == {"ABSENT": [absent], "DEADLINES": [late]}
+    assert most_urgent_by_topic([mended]) == {"MOVED_AFTER_AWARD": [mended]}
 
 
 def test_a_step_is_still_to_come_until_the_award_passes_it_by():

@@ -107,7 +107,7 @@ def test_names_are_told_by_day_by_season_and_by_cut(renamed):
     assert names_in_season(ledger, "2024", None, None).on("PA", LATER) == now["PA"]
     head = ledger.journal.head()[0]
     assert names_over_time(ledger, head, None) == now
-    assert names_over_time(ledger, head, None).borne == now.borne
+    assert names_over_time(ledger, head, None).name_histories == now.name_histories
     assert names_over_time(ledger, None, date(2025, 6, 30))["PA"] == old
     assert names_in_season(ledger, "2031", None, None)["PA"] == now["PA"]
 
@@ -130,6 +130,6 @@ def test_a_sentence_names_a_meeting_by_its_kind_and_day_not_by_its_code(stand):
     names = names_over_time(stand.ledger, None, None)
     said = "Suy tôn tại cuộc họp TONG-KET, theo Biên bản 3"
     then = "Suy tôn tại hội nghị tổng kết, bình xét thi đua ngày 24/12/2024, theo Biên bản 3"
-    assert names.within(said, date(2024, 12, 30)) == then
-    assert names.within(said) == then.replace("2024", "2025")
-    assert names.within("tại cuộc họp KHAC") == "tại cuộc họp KHAC"
+    assert names.replace_codes(said, date(2024, 12, 30)) == then
+    assert names.replace_codes(said) == then.replace("2024", "2025")
+    assert names.replace_codes("tại cuộc họp KHAC") == "tại cuộc họp KHAC"

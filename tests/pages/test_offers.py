@@ -7,7 +7,7 @@ import pytest
 from ledger.acts.act import ACTIONS
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import draw_fields
-from ledger.desk.forms.form_fields import Filled, every
+from ledger.desk.forms.form_fields import FormInput, walk_fields
 from ledger.kernel.actors import Actor, Role
 
 CARD = "/seasons/2024/units/PB/scorecard"
@@ -104,7 +104,7 @@ def test_whatever_can_be_chosen_in_a_form_is_told_by_name(told, act):
         role, "PNV"
     )
     choices = Choices(told.ledger, Actor(person="p-001", body=body, role=role), action, place)
-    for field in every(draw_fields(action.body, Filled(), choices=choices)):
+    for field in walk_fields(draw_fields(action.body, FormInput(), choices=choices)):
         assert field.label != field.name.rpartition(".")[2], field.name
         for code, name in field.choices.items():
             assert name, (field.name, code)

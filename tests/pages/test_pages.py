@@ -7,7 +7,7 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 import pytest
 from starlette.testclient import TestClient
 
-from api.pages.starting.start import groups
+from api.pages.starting.start import seat_groups_of
 from ledger.journal.server.replication import NotReplicated
 from ledger.kernel.actors import Role
 from ledger.questions.organising.directory import (
@@ -67,7 +67,7 @@ def test_a_block_is_led_by_a_block_s_head_and_a_cluster_by_a_cluster_s():
         ("CUM", ["cụm trưởng X", "cụm phó X"]),
     ):
         known = Directory.model_construct(seasons=(season(kind),))
-        seats = [seat for group in groups(who, known, {}) for seat in group.seats]
+        seats = [seat for group in seat_groups_of(who, known, {}) for seat in group.seats]
         assert sorted(seat.leads for seat in seats) == sorted(said)
 
 

@@ -4,11 +4,11 @@ from decimal import Decimal
 
 import pytest
 
-from api.pages.rendering import Page
+from api.pages.current_page import Page
 from api.pages.reporting.charts import MOST_ROWS, Measure, ReportCharts
-from api.pages.reporting.routes import heading
-from ledger.exports.season_reports.losses import lost_on
-from ledger.exports.season_reports.years import means, ranked_units, with_previous_season
+from api.pages.reporting.routes import reports_heading
+from ledger.exports.season_reports.losses import points_lost
+from ledger.exports.season_reports.years import cluster_means, ranked_units, with_previous_season
 from ledger.questions.scoring.season_overview import ClusterOverview
 from tests.pages.test_season_page import unit
 
@@ -34,7 +34,7 @@ def test_a_unit_is_compared_with_itself_on_any_scale_and_in_any_cluster():
     assert [(r.unit, r.previous_cluster, r.change_points) for r in rows] == [
         ("A", "X", 2), ("MOVED", "Y", -1), ("NEW", None, None), ("LATE", None, None),
     ]  # fmt: skip
-    mean = means(rows, "X", "X")
+    mean = cluster_means(rows, "X", "X")
     assert (mean.units, mean.points, mean.compared, mean.rose, mean.fell) == (4, 79, 2, 1, 1)
     assert (mean.compared_percent, mean.previous_percent, mean.change) == (93, 92.5, 0.5)
 
@@ -58,8 +58,8 @@ def test_a_unit_is_compared_with_itself_on_any_scale_and_in_any_cluster():
     ],
 )
 def test_the_heading_says_how_the_units_did(now, before, says):
-    whole = means(with_previous_season(now, before), None, None)
-    assert heading(whole, Measure(whole.compared > 0, whole.out_of), "năm 2024") == says
+    whole = cluster_means(with_previous_season(now, before), None, None)
+    assert reports_heading(whole, Measure(whole.compared > 0, whole.out_of), "năm 2024") == says
 
 
 @pytest.mark.parametrize(
@@ -73,14 +73,16 @@ def test_the_heading_says_how_the_units_did(now, before, says):
     ],
 )
 def test_a_shortfall_and_a_deduction_are_lost_but_no_bonus(kind, points, lost):
-    assert lost_on(kind, Decimal(10), Decimal(points)) == lost
+    assert points_lost(kind, Decimal(10), Decimal(points)) == lost
 
 
 @pytest.mark.parametrize(("last", "told"), [("800", True), ("700", False)])
 def test_nobody_is_named_lowest_without_a_word_of_those_as_low(last, told):
     points = ["950", "940", "930", "800", last, last, last]
     units = season(X={f"U{n}": figure for n, figure in enumerate(points)})
-    chart = CHARTS.units(units, Measure(change=False, scale=Decimal(1000)), means(units, "X", "X"))
+    chart = CHARTS.units(
+        units, Measure(is_change=False, scale=Decimal(1000)), cluster_means(units, "X", "X")
+    )
     assert ("Còn 1 đơn vị cùng mức" in chart.note) == told
 
 
@@ -93,9 +95,9 @@ def test_of_600_units_the_chart_keeps_both_ends_and_says_what_it_leaves_out():
 
     units, by = (
         with_previous_season(season(**of(2)), season(**of(0))),
-        Measure(change=True, scale=Decimal(1000)),
+        Measure(is_change=True, scale=Decimal(1000)),
     )
-    rows = [means([u for u in units if u.cluster == code], code, code) for code in of(0)]
+    rows = [cluster_means([u for u in units if u.cluster == code], code, code) for code in of(0)]
     chart = CHARTS.clusters(rows, units, by, "năm 2024")
     assert (len(chart.rows), chart.rows[0].figure, chart.rows[-1].figure) == (
         MOST_ROWS, "+38,00", "−20,00",

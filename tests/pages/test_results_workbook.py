@@ -101,7 +101,7 @@ def test_programs_get_the_same_workbooks_and_a_clear_answer_where_there_is_none(
 
 def test_a_foot_that_is_too_long_for_excel_loses_its_middle():
     book = Book(foot=f"Theo {'quy chế ' * 40}đến hết ngày 07/12/2026")
-    book.sheet("Xếp hạng")
+    book.add_sheet("Xếp hạng")
     foot = openpyxl.load_workbook(BytesIO(book.close())).active.oddFooter.left.text
     assert foot.startswith("Theo quy chế")
     assert foot.endswith("đến hết ngày 07/12/2026")

@@ -6,7 +6,7 @@ from itertools import combinations
 
 import pytest
 
-from api.pages.scoring.dots import dot_chart, thresholds
+from api.pages.scoring.dot_plot import dot_chart, thresholds
 from api.pages.scoring.season_summary import heading, slowest_first, steps_of
 from ledger.importing.summary_check.awards import TypedAward, typed_rules
 from ledger.questions.scoring.season_overview import ClusterOverview
@@ -63,10 +63,10 @@ def test_clusters_are_ordered_by_their_step_and_then_by_the_units_that_lack_it()
 def test_a_unit_fell_only_if_its_self_score_reached_a_threshold_that_it_misses():
     rows = [unit("A", "899.99", "900"), unit("B", "900", "950"), unit("C", "860", "899.99")]
     chart = dot_chart({"C1": rows}, RULES, {})
-    assert [(dot.says, dot.fell) for dot in chart.dots] == [
+    assert [(dot.says, dot.fell_below_threshold) for dot in chart.dots] == [
         ("899,99", True), ("900", False), ("860", False),
     ]  # fmt: skip
-    assert (chart.top.says, chart.top.name, chart.reached) == ("900", "Cờ thi đua", 1)
+    assert (chart.top.says, chart.top.name, chart.count_at_top) == ("900", "Cờ thi đua", 1)
 
 
 def test_equal_totals_do_not_hide_each_other_and_all_lie_within_the_row():
@@ -94,8 +94,8 @@ def test_the_axis_fits_the_scores_and_labels_of_close_thresholds_do_not_meet():
     chart = dot_chart({"C": rows}, rules, {})
     low, high = sorted(dot.x for dot in chart.dots)
     assert high - low > 80
-    assert [line.name for line in chart.beyond] == ["Mức 50"]
-    assert [line.numbered for line in chart.lines if line.name] == ["ROOMY", "ALWAYS"]
+    assert [line.name for line in chart.off_axis] == ["Mức 50"]
+    assert [line.value_visibility for line in chart.lines if line.name] == ["ROOMY", "ALWAYS"]
     assert dot_chart({"C": rows[:1]}, typed_rules([TypedAward("Mức", Decimal(50))]), {}).top.x == 0
 
 

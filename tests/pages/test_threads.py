@@ -20,4 +20,4 @@ def test_a_request_takes_a_thread_only_to_ask_the_ledger(visit):
         for call in depended_on(route.dependant)
     }
     threads = {call.__name__ for call in found if not iscoroutinefunction(call)}
-    assert threads == {"_hat", "_inspector", "_readable", "_seer"}
+    assert threads == {"_hat", "_inspector", "_readable_file", "_seer"}

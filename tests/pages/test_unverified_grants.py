@@ -5,7 +5,7 @@ import re
 import pytest
 
 from ledger.desk.signing import papers
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.document_builder import PaperRequest
 from ledger.exports.documents.kinds import PERIODIC_REPORTS
 from ledger.questions.awarding.eligibility import eligibility, is_unverified
 from ledger.questions.awarding.unit_result import unit_result
@@ -44,7 +44,7 @@ def test_pages_and_the_report_say_only_that_no_verification_is_recorded(agreed, 
     assert STILL_OPEN.search(clerk.read(PAGES[0]).main.text)
     agreed.granted(A)
     texts = {path: clerk.read(path).main.text for path in PAGES}
-    year = WantedPaper(PERIODIC_REPORTS[1], "C1")
+    year = PaperRequest(PERIODIC_REPORTS[1], "C1")
     texts["report"] = repr(papers.drawing(agreed.stand.ledger, "2024").paper(year))
     assert [name for name, text in texts.items() if STILL_OPEN.search(text)] == []
     assert [name for name, text in texts.items() if not NOT_RECORDED.search(text)] == []

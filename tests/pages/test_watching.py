@@ -6,7 +6,7 @@ from itertools import count
 import pytest
 
 from api.heavy_work import WATCHING, queue_of
-from api.pages import watching
+from api.pages import shared_answers
 from ledger.aggregates.unit import Unit
 from tests.journal.putting import UNDER, rename
 
@@ -15,16 +15,16 @@ from tests.journal.putting import UNDER, rename
 def slept(monkeypatch):
     """The pauses made. The clock goes on by a second each time that it is read."""
     pauses = []
-    monkeypatch.setattr(watching, "monotonic", count(1).__next__)
-    monkeypatch.setattr(watching, "sleep", pauses.append)
+    monkeypatch.setattr(shared_answers, "monotonic", count(1).__next__)
+    monkeypatch.setattr(shared_answers, "sleep", pauses.append)
     return pauses
 
 
 @pytest.fixture
 def watch(stand):
     def request(came, ask):
-        stand.ledger.kept.look()
-        return watching.shared_answer(stand.ledger, "2024", came, ask)
+        stand.ledger.cache.refresh()
+        return shared_answers.shared_answer(stand.ledger, "2024", came, ask)
 
     return lambda *given: copy_context().run(request, *given)
 

@@ -10,7 +10,7 @@ from psycopg.sql import SQL
 from ledger.aggregates.unit import Unit
 from ledger.operations.bootstrap import ensure_read_models
 from ledger.projections import tables
-from ledger.projections.definition import PACKAGE, definition
+from ledger.projections.code_fingerprint import PACKAGE, projection_fingerprint
 from ledger.projections.directory import UNIT
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import LIVE
@@ -25,8 +25,8 @@ def copied(tmp_path: Path) -> Path:
 
 
 def test_whatever_rows_are_made_by_is_part_of_the_definition(copied):
-    was = definition(copied)
-    assert was == definition(PACKAGE) == definition()
+    was = projection_fingerprint(copied)
+    assert was == projection_fingerprint(PACKAGE) == projection_fingerprint()
     for name in (
         "projections/scores.py",
         "aggregates/unit.py",
@@ -36,20 +36,20 @@ def test_whatever_rows_are_made_by_is_part_of_the_definition(copied):
         file = copied / name
         before = file.read_bytes()
         file.write_bytes(before + b"\n")
-        definition.cache_clear()
-        assert definition(copied) != was, name
+        projection_fingerprint.cache_clear()
+        assert projection_fingerprint(copied) != was, name
         file.write_bytes(before)
     (copied / "projections" / "more.py").write_text("")
-    definition.cache_clear()
-    assert definition(copied) != was
+    projection_fingerprint.cache_clear()
+    assert projection_fingerprint(copied) != was
 
 
 def test_what_only_shows_or_puts_is_no_part_of_it(copied):
-    was = definition(copied)
+    was = projection_fingerprint(copied)
     for name in ("questions/history.py", "acts/year.py", "cli/standings.py", "journal/journal.py"):
         (copied / name).write_text("")
-    definition.cache_clear()
-    assert definition(copied) == was
+    projection_fingerprint.cache_clear()
+    assert projection_fingerprint(copied) == was
 
 
 def test_rows_of_another_definition_are_rebuilt_at_start_and_it_is_said(stand, capsys):
@@ -66,7 +66,7 @@ def test_rows_of_another_definition_are_rebuilt_at_start_and_it_is_said(stand, c
     assert "bảng đọc directory" in said
     assert "thidua rebuild" in said
     with psycopg.connect(stand.owner) as owner:
-        assert not tables.stale(owner, PROJECTIONS)
+        assert not tables.has_stale_tables(owner, PROJECTIONS)
     assert check_ledger(stand.owner) == []
     ensure_read_models(stand.owner)
     assert capsys.readouterr().err == ""

@@ -24,7 +24,7 @@ from ledger.journal.journal import Act
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.refusals import Conflict
 from ledger.projections import rebuilding
-from ledger.projections.projection import in_memory, kind_of
+from ledger.projections.projection import kind_of, rows_in_memory
 from ledger.projections.rebuilding import Rebuild
 from ledger.projections.scores import CardDraft
 from ledger.projections.shipped import PROJECTIONS
@@ -71,7 +71,7 @@ def folded(histories) -> dict[str, list[tuple]]:
     for stream, history in histories.items():
         for projection in PROJECTIONS:
             if draft := projection.drafts.get(kind_of(stream)):
-                for name, made in in_memory(draft, stream, history).items():
+                for name, made in rows_in_memory(draft, stream, history).items():
                     found[name] += [(*key, *row) for key, row in made.items()]
     return {name: sorted(made, key=repr) for name, made in found.items()}
 
@@ -170,7 +170,7 @@ def test_a_rebuild_that_fails_leaves_the_tables_as_they_were(everything, monkeyp
 @pytest.fixture
 def shared(monkeypatch):
     """However little there is to do, other processes help with it."""
-    monkeypatch.setattr(rebuilding, "WORTH_HELP", 0)
+    monkeypatch.setattr(rebuilding, "MIN_EVENTS_FOR_WORKERS", 0)
 
 
 def test_several_processes_make_the_same_tables_and_tell_of_the_same_events(everything, shared):

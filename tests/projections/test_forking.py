@@ -7,7 +7,7 @@ from threading import Event, Timer
 import pytest
 
 from ledger.kernel.values import Value
-from ledger.projections.rebuilding import helper
+from ledger.projections.rebuilding import forked_worker
 
 
 @pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
@@ -35,6 +35,6 @@ def test_a_helper_builds_records_though_another_thread_was_building_one():
         thread.submit(Slow, number=1)
         building.wait()
         Timer(0.2, built.set).start()
-        with helper(work) as helps:
+        with forked_worker(work) as helps:
             pass
-    assert helps.folded == 7
+    assert helps.folded_count == 7

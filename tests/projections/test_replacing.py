@@ -57,7 +57,7 @@ def test_a_rebuild_leaves_readers_their_rights(stand, reader):
 def test_an_upgrade_leaves_readers_their_rights(stand, reader, monkeypatch, empty):
     if not empty:
         stand.journal.decide(Unit, "unit/PX01", rename, under=UNDER)
-    monkeypatch.setattr(tables, "definition", lambda: "another")
+    monkeypatch.setattr(tables, "projection_fingerprint", lambda: "another")
     ensure_read_models(stand.owner)
     assert may(stand, reader) == RIGHTS
     monkeypatch.undo()
@@ -91,7 +91,7 @@ def test_views_move_to_the_new_tables_with_all_they_have(stand, reader, monkeypa
         )
         views, table = owner.execute(described).fetchall(), owner.execute(UNIT_TABLE).fetchone()
         if begin != "rebuild":
-            monkeypatch.setattr(tables, "definition", lambda: "another")
+            monkeypatch.setattr(tables, "projection_fingerprint", lambda: "another")
         BEGIN.get(begin, ensure_read_models)(stand.owner)
         monkeypatch.undo()
         assert owner.execute(UNIT_TABLE).fetchone() != table
@@ -116,7 +116,7 @@ def test_views_that_cannot_move_are_named_before_any_work(stand, monkeypatch, be
         )
         before = owner.execute(UNIT_TABLE).fetchone()
         if begin != "rebuild":
-            monkeypatch.setattr(tables, "definition", lambda: "another")
+            monkeypatch.setattr(tables, "projection_fingerprint", lambda: "another")
         named = r'"Đơn vị" \(.*unit\.cu\); sau \(khung nhìn cụ thể hóa.*lược đồ reports'
         with pytest.raises(ServerUnavailable, match=named):
             BEGIN.get(begin, ensure_read_models)(stand.owner)

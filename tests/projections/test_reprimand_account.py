@@ -21,7 +21,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     Withdrawal,
 )
-from ledger.aggregates.scorecard.reprimand_references import Applied
+from ledger.aggregates.scorecard.reprimand_references import ReprimandApplication
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import DocumentRef
 from ledger.questions.scoring.reprimand_states import reprimand_states
@@ -57,7 +57,7 @@ def number(value):
 def decided(card, kind, asked):
     """Return the card's event for a request; which papers count as applied is the acts' matter."""
     card = card.but(
-        reprimands={(BATCH, "A"): Applied(1, (LINE,))}
+        reprimands={(BATCH, "A"): ReprimandApplication(1, (LINE,))}
         if "answers" in asked or kind == "reverse"
         else {}
     )
@@ -136,7 +136,7 @@ def walk(model, events, left, way=()):
 
 
 @pytest.mark.parametrize("first", [120, 6], ids=["high", "near-the-floor"])
-@pytest.mark.parametrize("length", [3, pytest.param(4, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("length", [3, pytest.param(4, marks=pytest.mark.rotates)])
 def test_the_account_obeys_its_laws_after_every_sequence(first, length):
     leaves = {LINE: Leaf("graded", number(FULL), "SELF")}
     opened = submitted({LINE: str(first)}, leaves=leaves), ReviewOpened(submission=1)

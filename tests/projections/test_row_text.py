@@ -7,10 +7,10 @@ from random import Random
 import psycopg
 import pytest
 
-from ledger.projections.folding import FLUSH_ROWS, Copies
+from ledger.projections.folding import FLUSH_ROWS, CopyBuffers
 from ledger.projections.projection import Table
 from ledger.projections.tables import FRESH, create, index
-from ledger.projections.writing import Difference
+from ledger.projections.writing import RowChanges
 
 PIECES = [
     *"\"\\\n\r\t\b\f\x01\x7f,{}[]' đ😀\u2028",
@@ -22,20 +22,20 @@ COLUMNS = (
 
 
 def copied(connection, table, rows):
-    copies = Copies(connection, [table], FRESH)
+    copies = CopyBuffers(connection, [table], FRESH)
     for key, row in rows.items():
         copies.add(table, {key: row})
     copies.close()
 
 
 def copied_together(connection, table, rows):
-    copies = Copies(connection, [table], FRESH)
+    copies = CopyBuffers(connection, [table], FRESH)
     copies.add(table, rows)
     copies.close()
 
 
 def upserted(connection, table, rows):
-    difference = Difference()
+    difference = RowChanges()
     difference.add(table, {}, rows)
     difference.write(connection.cursor(), FRESH)
 

@@ -12,10 +12,10 @@ from ledger.aggregates.award import procedure_events as steps
 from ledger.aggregates.conduct import InspectionOpened, ShortcomingFound
 from ledger.aggregates.guidance import AnnualGuidanceIssued, QuotaTieDecided
 from ledger.aggregates.party_rating import PartyRatingRecorded
-from ledger.inspection.signals.award_against_rules import award_against_rules
+from ledger.inspection.signals.award_against_rules import award_against_rules_signals
 from ledger.questions.answer import CutTold
 from ledger.questions.awarding.award_register import quotas_and_awards
-from ledger.questions.awarding.unit_result import result_in
+from ledger.questions.awarding.unit_result import unit_result_in
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import findings
@@ -79,7 +79,7 @@ class FewPapers(Played):
                 QuotaTieDecided(cluster="C1", level=level, units=tied, document=PAPER),
             )
 
-    def chosen(self, positions, **_):
+    def events_at(self, positions, **_):
         return [r for history in self.known.values() for r in history if r.position in positions]
 
     # The truth
@@ -122,7 +122,7 @@ class FewPapers(Played):
         kept = SimpleNamespace(expect_complete=lambda **_: None)  # nothing is deleted in memory
         desk = SimpleNamespace(
             ledger=SimpleNamespace(
-                journal=self, regulations=self, state=read.state, states=read.states, kept=kept
+                journal=self, regulations=self, state=read.state, states=read.states, cache=kept
             ),
             mandate=SimpleNamespace(on=LAST, dated=True), scope=self,
         )  # fmt: skip
@@ -151,7 +151,7 @@ class FewPapers(Played):
             self.reckoning(),
             CutTold(position=self.position, recorded_at="2024-12-31T00:00:00Z"),
         )
-        return {unit: result_in(read, at, "2024", unit) for unit in self.cases}
+        return {unit: unit_result_in(read, at, "2024", unit) for unit in self.cases}
 
     def register(self):
         return quotas_and_awards(self.reckoning(), "2024", self.rules.id)[1]
@@ -169,7 +169,7 @@ class FewPapers(Played):
                 for fault in row.faults
             ),
             *(("finding", f.unit, f.code) for f in self.findings() if not f.only_unrecorded),
-            *(("signal", *s.units, s.signal) for s in award_against_rules(self.record())),
+            *(("signal", *s.units, s.signal) for s in award_against_rules_signals(self.record())),
             *(("result", u, "UNDUE") for u, r in self.results().items() if "nhưng theo" in r.says),
         }
 

@@ -70,7 +70,7 @@ def test_a_self_score_that_a_clerk_typed_is_the_units():
     facts = SelfScoreSubmitted.model_construct(submission=1, lines=(), total=Decimal(900))
     view = event_view(entered(facts, on_behalf_of="PX01"))
     assert (view.author.body, view.author.role) == ("PX01", "MEMBER")
-    assert attribution(view).typed == "Thường trực ghi thay"
+    assert attribution(view).entry_note == "Thường trực ghi thay"
 
 
 @pytest.mark.parametrize("title", ["BIÊN BẢN họp", "Biên bản kiểm tra", "Báo cáo"])

@@ -10,8 +10,8 @@ from ledger.aggregates.cluster import MemberLeft
 from ledger.inspection.signals.crossed import crossed_signals
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.award_state import award_state, state_pairs
-from ledger.questions.awarding.deciding_acts import deciding_acts, has_gained
 from ledger.questions.awarding.effect_table import effect_table
+from ledger.questions.awarding.outcome_causes import has_gained, outcome_causes
 from ledger.questions.awarding.outcomes import compared_outcomes
 from ledger.questions.supposing.effect import effect
 from ledger.rulebook.regulation import regulation
@@ -34,7 +34,7 @@ def changed_year(seed):
 
 
 def result_of(year):
-    return cluster_result(year.reckoning(), "2024", "C1").as_asked
+    return cluster_result(year.reckoning(), "2024", "C1").as_requested
 
 
 def height(*awards):
@@ -93,15 +93,15 @@ def test_without_its_causes_a_loser_rises_and_a_gainer_falls():
         year, _ = changed_year(seed)
         read, result = year.reckoning(), result_of(year)
         histories = compared_outcomes(read, "2024", "C1", LAST)
-        for (unit, _), causes in deciding_acts(read, "2024", "C1", LAST, "AGREEMENT").items():
+        for (unit, _), causes in outcome_causes(read, "2024", "C1", LAST, "AGREEMENT").items():
             history = histories[unit]
             gained = has_gained(history.baseline("AGREEMENT").outcome, history.outcome, [RULES])
             for cause in causes:
                 sides = zip(
-                    heights(cause.supposed), heights(award_state(result, unit)), strict=True
+                    heights(cause.state_without), heights(award_state(result, unit)), strict=True
                 )
                 moves = [was < now if gained else was > now for was, now in sides if was != now]
-                assert any(moves) or not moves, (seed, unit, cause.supposed)
+                assert any(moves) or not moves, (seed, unit, cause.state_without)
                 tried |= {gained} if moves else set()
     assert tried == {True, False}
 

@@ -43,7 +43,7 @@ def test_an_honest_year_accuses_nobody_and_tells_each_unit_why(rules, quotas, se
     assert year.grant(due, entered).accusations() == set()
     for row in year.register():
         listed = {f.code for f in year.findings() if f.unit == row.unit}
-        assert {*row.unrecorded} == listed >= {"NOT_NOMINATED", "NO_FILE"} - {*entered}
+        assert {*row.unrecorded_steps} == listed >= {"NOT_NOMINATED", "NO_FILE"} - {*entered}
         assert listed.isdisjoint(entered)
     for unit, told in (*forecasts.items(), *year.results().items()):
         assert told.granted == told.says.startswith("được tặng")

@@ -53,7 +53,7 @@ def test_while_a_layer_lacks_a_line_its_changes_count_at_once():
     played.on_card("A", ReviewOpened(submission=1))
     played.score("A", -10)
     played.on_card("A", CriterionScored(criterion="II", self_scored=0, after=0, scored_by="HEAD"))
-    steps = [(s.lines, s.total_after, s.moved) for s in histories(played)["A"].steps]
+    steps = [(s.lines, s.total_after, s.changed_outcome) for s in histories(played)["A"].steps]
     assert steps == [({"I": -10}, 895, True)]
 
 

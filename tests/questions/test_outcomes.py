@@ -9,14 +9,14 @@ from ledger.aggregates.cluster import MemberAdmitted, MemberLeft
 from ledger.aggregates.party_rating import PartyRatingRecorded
 from ledger.aggregates.scorecard import ReviewOpened, ScorecardReturned, ScoreVerified
 from ledger.kernel.events import EnteredInError
-from ledger.questions.awarding.deciding_acts import changed_traits, deciding_acts, has_gained
 from ledger.questions.awarding.missed_places import costly_papers
 from ledger.questions.awarding.obstacles import Contender
+from ledger.questions.awarding.outcome_causes import changed_traits, has_gained, outcome_causes
 from ledger.questions.awarding.outcomes import (
     AwardOutcome,
     cluster_outcomes,
 )
-from ledger.questions.awarding.result_steps import _costly
+from ledger.questions.awarding.result_steps import _barring_positions
 from ledger.rulebook.regulation import from_text, regulation
 from tests.inspection.signals.seasons import FIRST, LAST, PAPER, Played
 from tests.regulations.ward import WARD
@@ -27,8 +27,11 @@ def histories(played, cluster="C1"):
 
 
 def deciding(played, since="NOTICE"):
-    acts = deciding_acts(played.reckoning(), "2024", "C1", LAST, since)
-    return {unit: [at for act in own for at in act.decisive] for (unit, _), own in acts.items()}
+    acts = outcome_causes(played.reckoning(), "2024", "C1", LAST, since)
+    return {
+        unit: [at for act in own for at in act.decisive_positions]
+        for (unit, _), own in acts.items()
+    }
 
 
 def costly(played, unit, award="GOV_FLAG"):
@@ -60,7 +63,7 @@ def test_a_later_declaration_of_error_is_not_applied_to_what_was_known_at_the_no
     history = histories(played)["A"]
     (step,) = history.causes(history.baseline("NOTICE"))
     assert (step.position, step.total_before, step.total_after) == (undone, 896, 904)
-    assert (step.lines, step.late, step.moved) == ({"I": 8}, True, True)
+    assert (step.lines, step.is_after_notice, step.changed_outcome) == ({"I": 8}, True, True)
     assert {*step.after.open} - {*step.before.open} == {"GOV_FLAG", "CITY_FLAG"}
     assert causes(history, "FIRST_SCORE") == []
 
@@ -88,7 +91,7 @@ def test_a_card_sent_again_is_compared_with_the_first_one():
     assert causes(histories(played)["A"], "FIRST_SCORE") == []
     played.send("A", 855)
     opening, step = histories(played)["A"].steps
-    assert (opening.position, opening.moved) == (returned, False)
+    assert (opening.position, opening.changed_outcome) == (returned, False)
     assert (step.before.open, step.after.open, step.lines) == ((), ("CITY_MERIT",), {"I": 15})
 
 
@@ -98,7 +101,7 @@ def test_a_typo_that_is_corrected_causes_nothing():
     played.adjust("A", -108)
     played.adjust("A", 107)
     history = histories(played)["A"]
-    assert ([step.moved for step in history.steps], causes(history)) == ([True, True], [])
+    assert ([step.changed_outcome for step in history.steps], causes(history)) == ([True, True], [])
 
 
 def test_an_act_that_only_prepared_the_change_is_named_too():
@@ -106,7 +109,10 @@ def test_an_act_that_only_prepared_the_change_is_named_too():
     played.notify("A")
     cuts = [played.adjust("A", -4), played.adjust("A", -4, "I")]
     history = histories(played)["A"]
-    assert (causes(history), [step.moved for step in history.steps]) == (cuts, [False, True])
+    assert (causes(history), [step.changed_outcome for step in history.steps]) == (
+        cuts,
+        [False, True],
+    )
 
 
 def contested():
@@ -307,7 +313,7 @@ def test_a_rating_decides_only_for_a_unit_whose_points_reach_a_place():
     played.quotas(GOV_FLAG=0, CITY_FLAG=1)
     rated, _ = rate(played, "A", "GOOD"), rate(played, "C", "GOOD")
     placing = played.record().result.placing
-    assert [{*_costly(placing, unit)} for unit in "AC"] == [{rated}, set()]
+    assert [{*_barring_positions(placing, unit)} for unit in "AC"] == [{rated}, set()]
 
 
 def test_only_an_award_beyond_a_unit_s_place_is_a_change():
@@ -336,7 +342,7 @@ def test_the_place_at_the_highest_award_tells_a_gain_from_a_loss():
 
 def test_the_voiding_of_a_seasons_regulation_is_named_as_a_cause():
     played = Played(own := from_text(WARD), A=920)
-    played.of = lambda season, _: own if season.regulations else regulation()
+    played.for_season = lambda season, _: own if season.regulations else regulation()
     played.by_id = lambda code: own if code == own.id else regulation()
     played.notify("A")
     voided = played.add("season/2024", EnteredInError(position=2))

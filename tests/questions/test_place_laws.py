@@ -16,16 +16,16 @@ from ledger.aggregates.award import (
 from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.conduct import ShortcomingFound
 from ledger.aggregates.party_rating import PartyRatingRecorded
-from ledger.inspection.signals.award_against_rules import award_against_rules
+from ledger.inspection.signals.award_against_rules import award_against_rules_signals
 from ledger.ledger import AsOf
 from ledger.projections.cluster_result import cluster_result
-from ledger.projections.eligibility import case
+from ledger.projections.eligibility import build_unit_case
 from ledger.questions.awarding.award_grounds import verdict_to_record
 from ledger.questions.awarding.award_register import quotas_and_awards
-from ledger.questions.awarding.nominations import ENDINGS, Ending
+from ledger.questions.awarding.ended_nominations import ENDINGS, Ending
 from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.awarding.place_views import places_of_awards
-from ledger.questions.awarding.unit_result import _fields
+from ledger.questions.awarding.unit_result import _result_fields
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.scoring.standings import standings_in
 from ledger.questions.supposing.shifts import allotment
@@ -56,14 +56,14 @@ class Contest(Played):
     def status(self, *_):
         return "IN_FORCE"
 
-    def chosen(self, positions):
+    def events_at(self, positions):
         return [r for history in self.known.values() for r in history if r.position in positions]
 
     def result(self):
         return cluster_result(self.reckoning(), "2024", "C1")
 
     def places(self):
-        awards = self.result().as_asked.placing.awards
+        awards = self.result().as_requested.placing.awards
         return {code: "".join(places.inside) for code, places in awards.items() if places.inside}
 
     def blame(self, unit):
@@ -74,11 +74,13 @@ class Contest(Played):
 
     def step(self, kind, unit, level, on=REVIEW_DAY, **more):
         result = self.result()
-        member, higher = result.units[unit], result.open_placing.lowered.get(unit)
-        verdict = verdict_to_record(case(member.known), level, member.award, self.rules, higher)
+        member, higher = result.units[unit], result.open_placing.lowered_from.get(unit)
+        verdict = verdict_to_record(
+            build_unit_case(member.known_facts), level, member.award, self.rules, higher
+        )
         event = kind(
             level=level, verdict=verdict, contradicts=contradicts(level, verdict, self.rules),
-            document=PAPER, wording=Wording.of(self.rules).stored(level, *verdict.awards), **more,
+            document=PAPER, wording=Wording.of(self.rules).subset_to_store(level, *verdict.awards), **more,
         )  # fmt: skip
         return self.add(f"award/2024/{unit}", event, on)
 
@@ -103,7 +105,7 @@ class Contest(Played):
         return [
             *(fault for fault in faults if fault[-1] in ON_PLACES),
             *(finding.says for finding in findings),
-            *(signal.says for signal in award_against_rules(self.record())),
+            *(signal.says for signal in award_against_rules_signals(self.record())),
         ]
 
 
@@ -143,7 +145,9 @@ def test_all_readers_give_a_unit_the_same_place(rules):
             outcome, numbered = outcomes[unit].outcome, tuple(c for c in listed if c in numbers)
             assert (outcome.inside, bool(outcome.tied)) == (numbered, row.place.tied), where
             if not row.place.tied:  # its answer then says what it keeps if it loses
-                assert _fields(read, "2024", unit)["by_rules"] == next(iter(listed), None), where
+                assert _result_fields(read, "2024", unit)["by_rules"] == next(iter(listed), None), (
+                    where
+                )
             seen.update(listed)
     assert seen >= {award.code for award in rules.awards[-3:]}
 
@@ -176,7 +180,7 @@ def test_granting_exactly_the_places_accuses_nobody(rules, local_first):
         due = [(unit, code) for code, units in places.items() for unit in units]
         for unit, code in reversed(due) if local_first else due:
             if code in rules.requestable:
-                contest.nominate(unit, contest.result().placing.lowered.get(unit, code))
+                contest.nominate(unit, contest.result().placing.lowered_from.get(unit, code))
             contest.decide(unit, code)
         assert not contest.accused(), seed
 
@@ -206,7 +210,7 @@ def test_a_shortcoming_keeps_giay_khen_but_takes_no_vacated_place():
     contest.blame("B")
     contest.blame("C")
     assert contest.places() == {FLAG: "A", MERIT: "E", LOCAL: "BC"}
-    assert contest.result().placing.lowered == {"B": MERIT}
+    assert contest.result().placing.lowered_from == {"B": MERIT}
 
 
 def test_a_tie_for_places_that_are_all_granted_leaves_nothing_provisional():
@@ -227,7 +231,7 @@ def test_a_unit_with_the_points_of_a_ties_loser_contends_with_it_for_the_next_aw
     contest = Contest(ratings={"C": "GOOD"}, A=950, B=950, C=950)
     contest.quotas(CITY_FLAG=1, CITY_MERIT=merits, LOCAL_MERIT=1)
     assert contest.places() == sure
-    assert contest.result().placing.may_give("C") == (() if sure else (MERIT, LOCAL))
+    assert contest.result().placing.tied_awards_of("C") == (() if sure else (MERIT, LOCAL))
 
 
 def test_a_flag_for_the_second_unit_lets_no_lower_award_lapse():
@@ -306,7 +310,7 @@ def test_a_dropped_nomination_uses_no_place(name, ending):
     assert rows["A", flag].dropped == ENDINGS[ending]
     assert rows["B", flag].within_quota
     assert not [one for one in contest.accused() if "OVER_QUOTA" in one or "nhiều hơn" in one]
-    assert not [*award_against_rules(contest.record())]
+    assert not [*award_against_rules_signals(contest.record())]
 
 
 @pytest.mark.parametrize("outcome", ["REFUSED", "GRANTED"])
@@ -343,7 +347,7 @@ def test_a_share_that_rounds_to_nothing_leaves_a_grant_unconfirmed():
     contest.decide("A", "CO-TP")
     assert not contest.accused()
     assert "chưa đủ một suất" in contest.rows()["A", "CO-TP"].remarks[0]
-    assert "nhưng" not in _fields(contest.reckoning(), "2024", "A")["says"]
+    assert "nhưng" not in _result_fields(contest.reckoning(), "2024", "A")["says"]
     assert "tính riêng trong từng cụm, khối" in str(summary(contest.rules))
     contest.quotas(**{"CO-TP": 1})
     assert (contest.places()["CO-TP"], contest.rows()["A", "CO-TP"].remarks) == ("A", ())

@@ -10,7 +10,7 @@ from ledger.aggregates.scorecard import SelfScoreMissing
 from ledger.kernel.events import EnteredInError
 from ledger.projections.cluster_result import cluster_result
 from ledger.questions.awarding.award_state import award_state
-from ledger.questions.awarding.deciding_acts import changed_traits, has_gained
+from ledger.questions.awarding.outcome_causes import changed_traits, has_gained
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, cluster_outcomes
 from ledger.questions.awarding.place_views import places_of_awards, places_of_units
@@ -33,7 +33,7 @@ def sides(year, unit, position):
     """Return whether the change by one act is a gain, the outcome before it, and the state now."""
     history = cluster_outcomes(year.reckoning(), "2024", "C1", LAST)[unit]
     (step,) = (step for step in history.steps if step.position == position)
-    now = award_state(cluster_result(year.reckoning(), "2024", "C1").as_asked, unit)
+    now = award_state(cluster_result(year.reckoning(), "2024", "C1").as_requested, unit)
     return has_gained(step.before, history.outcome, [RULES]), step.before, now
 
 
@@ -64,7 +64,7 @@ def test_a_giay_khen_that_a_unit_with_a_higher_place_has_used_up_is_named():
 
 
 def placing(year):
-    return cluster_result(year.reckoning(), "2024", "C1").as_asked.placing
+    return cluster_result(year.reckoning(), "2024", "C1").as_requested.placing
 
 
 def test_grants_beyond_the_number_are_told_to_all_their_holders_and_take_nobodys_place():

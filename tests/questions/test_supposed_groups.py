@@ -34,6 +34,7 @@ from tests.acts.by_groups import (
     total,
 )
 from tests.conftest import standing
+from tests.seeds import rotating
 from tests.tan_khe import SEASON, enter, paper
 
 TODAY = date(int(SEASON), 12, 10)
@@ -50,7 +51,7 @@ def stand(postgres, template):
 def points_of(stand, unit, code):
     card = card_of(stand, unit)
     covers = BELOW.get(code, [*card.leaves] if code == TOTAL_LINE else [])
-    return card.knowing(code, (*covers,)).figure(code, Layer.COUNCIL)
+    return card.with_group(code, (*covers,)).figure(code, Layer.COUNCIL)
 
 
 def opened(stand, *units):
@@ -118,9 +119,7 @@ def test_a_withdrawn_reprimand_comes_back_through_a_later_total(stand, code):
     assert supposed(stand, SEN, (), {"kind": "WITHDRAW_REPRIMAND", **LETTER}) == 93
 
 
-@pytest.mark.parametrize(
-    "seed", [*range(2), *(pytest.param(n, marks=pytest.mark.slow) for n in range(2, 12))]
-)
+@pytest.mark.parametrize("seed", [0, 1, *rotating(range(2, 12))])
 def test_leaving_out_a_command_equals_recording_the_others(stand, seed):
     """One village gets all commands, and each other village all but one."""
     rng, (whole, *others) = Random(seed), OWN_AND_REVIEWED  # noqa: S311 — seeded

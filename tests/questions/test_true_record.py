@@ -7,12 +7,12 @@ import pytest
 
 from ledger import public
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.requests import request_of, typed_into
+from ledger.acts.correcting.requests import request_of, values_for_model
 from ledger.aggregates.criteria import CriteriaSet, CriteriaSetIssued
 from ledger.aggregates.scorecard import CriterionAdjusted, Layer, Scorecard
 from ledger.inspection.signals.query import signals
 from ledger.questions.answer import event_view
-from ledger.questions.plain_words import plainly
+from ledger.questions.plain_words import reword_plainly
 from ledger.rulebook.tariffs import TARIFF_LINE
 from tests import tan_khe
 from tests.acts.conftest import Office, actor
@@ -37,7 +37,7 @@ def adjusted(stand, unit):
 def correct(stand, act, position, **right):
     wrong, action = stand.journal.at(position), ACTIONS[act]
     known = request_of(stand.ledger, action, [wrong])
-    given = typed_into(action.body, known) | {name: known[name] for name in action.parameters}
+    given = values_for_model(action.body, known) | {name: known[name] for name in action.parameters}
     given |= {"source": wrong.source, "corrects": {"position": position, "reason": "Gõ nhầm"}}
     enter(stand, act, f"{given.pop('on'):%m-%d}", wrong.on_behalf_of, **given | right)
 
@@ -145,7 +145,7 @@ def test_every_kind_of_figure_in_minutes_is_the_meetings(stand, monkeypatch):
     assert not any(view.conflict for view in views)
     assert views[0].says.startswith("Đơn vị gửi điểm tự chấm: 5 tiêu chí")
     told = [v.says.partition(":")[0] for v in views if v.says.startswith("Cuộc họp")]
-    assert [*map(plainly, told)] == [
+    assert [*map(reword_plainly, told)] == [
         "Cuộc họp chấm tiêu chí 1",
         "Cuộc họp áp dụng Công văn số 214/UBND-VP vào tiêu chí «Điểm trừ theo quy định»",
         "Cuộc họp chấm điểm đơn vị không gửi điểm tự chấm",
@@ -161,7 +161,7 @@ def test_a_correction_of_the_criteria_gives_agreed_cards_the_line(postgres, temp
         (issued,) = stand.journal.history(CriteriaSet.stream_id(SEASON, "TRUONG", "CHUNG"))
         correct(stand, "criteria.issue", issued.position, tariff_line=True)
         assert card(stand, "TK1").figure(TARIFF_LINE, Layer.AGREED) == 0
-        assert card(stand, "TK1").sum(Layer.AGREED)[0] == Decimal("96.5")
+        assert card(stand, "TK1").total_and_missing(Layer.AGREED)[0] == Decimal("96.5")
 
 
 def test_carried_criteria_name_their_first_issuer_and_paper(commune):
@@ -172,7 +172,7 @@ def test_carried_criteria_name_their_first_issuer_and_paper(commune):
             "season.open-next", CLERK, date(year, 12, 19), season=str(year), tables=tables
         )
         carried = [r for r in receipt.events if isinstance(r.facts, CriteriaSetIssued)]
-        assert {r.facts.called_in_short for r in carried} == {"dùng tiếp bộ tiêu chí"}
+        assert {r.facts.short_label for r in carried} == {"dùng tiếp bộ tiêu chí"}
         assert {(r.on_behalf_of, r.facts.words().partition(", cho ")[0]) for r in carried} == {
             (None, f"Dùng tiếp{how} bộ tiêu chí do UB ban hành theo Quyết định số 25/QĐ-UBND")
             for how in ("", ", có sửa,")

@@ -13,7 +13,7 @@ import pytest
 
 from ledger import public, rulebook
 from ledger.aggregates.award import Award
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.projections.cluster_result import ClusterResult, MemberResult
@@ -39,8 +39,8 @@ def commune(postgres, template):
 
 
 def on_paper(stand, kind, unit):
-    drawing = Drawing(stand.ledger, SEASON, lambda _: OfficeSettings())
-    return repr(drawing.paper(WantedPaper(kind, unit)).parts)
+    drawing = DocumentBuilder(stand.ledger, SEASON, lambda _: OfficeSettings())
+    return repr(drawing.paper(PaperRequest(kind, unit)).parts)
 
 
 def test_a_reprimand_costs_the_flag_by_half_a_point(commune):
@@ -158,7 +158,7 @@ def test_obstacles_are_all_unmet_conditions_or_else_the_gap_to_a_place(rules):
         for unit in result.units:
             own = Contender(result, unit)
             is_tied = any(unit in places.contending for places in own.placing.awards.values())
-            if not is_tied and (wanted := own.above(own.sure)):
+            if not is_tied and (wanted := own.next_rung(own.sure_rung)):
                 obstacles_decide(result, unit, wanted, own.obstacles(wanted))
                 tried += 1
     assert tried > 20
@@ -184,12 +184,12 @@ def test_a_regulations_own_number_counts_in_full_unless_nobody_asked(
         entrant = Entrant(unit, Facts("", Decimal(99 - n), "EXCELLENT", scale=Decimal(100)))
         award = Award(stream=f"award/S/{unit}", nominated=nominees.get(unit))
         units[unit] = SimpleNamespace(unit=unit, entrant=entrant, award=award)
-        units[unit].is_up_for = partial(MemberResult.is_up_for, units[unit])
+        units[unit].is_candidate_for = partial(MemberResult.is_candidate_for, units[unit])
     result = ClusterResult(
         cluster="C", rules=from_text(text.replace("places = 1", f"{limit}, before = {before}")),
         guidance=SimpleNamespace(quotas={}, ties={}),
         members=[MemberPlace(unit, None) for unit in units], units=units,
     )  # fmt: skip
-    flags = result.as_asked.placing.awards["CO"]
+    flags = result.as_requested.placing.awards["CO"]
     assert (flags.inside, flags.unasked) == ((*inside,), 2 - len(inside))
     assert result.placing.awards["CO"].inside == ("A", "B")

@@ -18,12 +18,12 @@ from starlette.testclient import TestClient
 
 from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
-from ledger.acts.judging import Sound, judging
+from ledger.acts.dry_runs import ValidationPassed, validating_ledger
 from ledger.acts.submitting import put
 from ledger.cli.console import refusal_lines
 from ledger.desk.signing import papers
-from ledger.exports.documents.drawing import WantedPaper
-from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
+from ledger.exports.documents.document_builder import PaperRequest
+from ledger.exports.documents.kinds import PROCEEDINGS_PAPERS, PaperKind
 from ledger.exports.documents.word import render_docx
 from ledger.importing.season_files import init
 from ledger.kernel.actors import Actor
@@ -415,16 +415,18 @@ class Federation:
 
     def papers(self, when: str) -> None:
         drawing = papers.drawing(self.ledger, "2026")
-        others = [kind for kind in PaperKind if kind not in OF_PROCEEDINGS]
+        others = [kind for kind in PaperKind if kind not in PROCEEDINGS_PAPERS]
         for kind, about in (
-            *((kind, PLACE[kind.trait.about]) for kind in others),
-            *drawing.of_proceedings(),
+            *((kind, PLACE[kind.trait.subject_type]) for kind in others),
+            *drawing.proceedings_requests(),
         ):
             is_later = kind in {PaperKind.AWARD_PROPOSAL, PaperKind.DISPUTE_NOTICE}
             if is_later and when == "before the hearing":
                 continue
-            paper = drawing.paper(WantedPaper(kind, about))
-            text = in_file(render_docx(paper)) if kind.trait.word else " ".join(_texts(paper))
+            paper = drawing.paper(PaperRequest(kind, about))
+            text = (
+                in_file(render_docx(paper)) if kind.trait.has_word_file else " ".join(_texts(paper))
+            )
             self.read[f"paper {kind} {when}"] = text
 
     def letters(self) -> None:
@@ -448,8 +450,8 @@ class Federation:
             body = action.body.model_validate({n: v for n, v in given.items() if n not in path})
             for who in (by, MEMBERS[E]):
                 try:
-                    put(judging(self.ledger), name, path, body, by=who)
-                except Sound:
+                    put(validating_ledger(self.ledger), name, path, body, by=who)
+                except ValidationPassed:
                     continue
                 except LedgerError as answer:
                     cite_refusal(self.ledger, answer)

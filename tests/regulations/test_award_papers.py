@@ -95,7 +95,7 @@ def test_what_passed_the_ballot_is_proposed_and_its_default_cites_no_clause(stan
     assert levels(sheet) == [(A, "GK"), (C, "GK")]
     assert "Để trống nếu là chính cơ quan" in sheet.main.text
     (turn,) = (t for t in turns(stand.ledger, SEASON, STANDING) if t.act == "award.propose-all")
-    assert "on_behalf_of" not in turn.asked
+    assert "on_behalf_of" not in turn.form_values
 
 
 def test_the_councils_proposal_without_a_table_is_entered_in_its_name(stand, at_desk):  # noqa: F811

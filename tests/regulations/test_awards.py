@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -102,8 +102,8 @@ def waiting(ward):
 
 
 def proposal(ward):
-    drawing = Drawing(ward.stand.ledger, SEASON, lambda _: OfficeSettings())
-    return "\n".join(texts(drawing.paper(WantedPaper(PaperKind.AWARD_PROPOSAL, "HD")).parts))
+    drawing = DocumentBuilder(ward.stand.ledger, SEASON, lambda _: OfficeSettings())
+    return "\n".join(texts(drawing.paper(PaperRequest(PaperKind.AWARD_PROPOSAL, "HD")).parts))
 
 
 def test_a_ward_takes_its_own_awards_from_the_nomination_to_the_decision(stand):

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ledger.audit.evidence.awards import ReplayedCase, not_proven, verdicts
+from ledger.audit.evidence.awards import ReplayedCase, ranking_caveats, verdicts
 from ledger.rulebook import case as own
 from ledger.rulebook.eligibility import assess_each
 from ledger.rulebook.regulation import DISCIPLINES, PARTY_LEVELS, from_text
@@ -123,7 +123,7 @@ def test_two_programs_give_one_answer(other, data):
 
 
 def test_the_verifier_says_that_one_units_bundle_proves_no_place():
-    flag, merit = not_proven(TABLES[-1])
+    flag, merit = ranking_caveats(TABLES[-1])
     assert flag.startswith("«Cờ» xét theo thứ hạng")
     assert merit.startswith("«Bằng khen»")
     assert merit.endswith("không chứng minh thứ hạng hay còn suất")

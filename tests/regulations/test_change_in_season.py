@@ -5,7 +5,7 @@ from datetime import date
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.working_year.calendar import calendar, findings_of_cluster
 from ledger.rulebook.regulation import DEFAULT, from_text
 from tests.acts.conftest import ADMIN, COUNCIL, PAPER, STANDING, A, lines, member
@@ -29,8 +29,8 @@ def test_a_season_that_adopted_nothing_is_shown_under_the_default_that_its_acts_
         "season.open", STANDING, code="2025", name="Năm thi đua 2025", kind="CALENDAR",
         starts_on=date(2025, 1, 1), ends_on=date(2025, 12, 31), council="HD",
     )  # fmt: skip
-    assert rules_at_hand(stand.ledger, "2025").id == DEFAULT
-    assert rules_at_hand(stand.ledger).id == from_text(WARD).id
+    assert rules_for_wording(stand.ledger, "2025").id == DEFAULT
+    assert rules_for_wording(stand.ledger).id == from_text(WARD).id
 
 
 def test_a_finding_on_an_earlier_act_cites_the_new_regulations_clause_on_that_topic(stand):

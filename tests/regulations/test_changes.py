@@ -4,8 +4,8 @@ import json
 from contextvars import copy_context
 from datetime import date
 
-from api.desk.forms.recording import acts_after
-from api.pages.starting.start import duties
+from api.desk.forms.receipts import acts_after
+from api.pages.starting.start import acts_of_each_role
 from ledger.acts.scope import Scope
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.evidence.zip import pack_zip
@@ -69,7 +69,7 @@ def test_a_season_that_stays_under_a_replaced_regulation_is_told_so(stand):
 
 def test_the_cached_list_of_seasons_tells_at_once_that_a_regulation_is_replaced(stand):
     def status():
-        stand.ledger.kept.look()
+        stand.ledger.cache.refresh()
         [season] = [one for one in directory(stand.ledger).seasons if one.season == SEASON]
         return season.regulation_status
 
@@ -132,8 +132,8 @@ def test_links_and_rights_lead_only_to_steps_that_the_regulation_has():
     assert [*acts_after("cluster.receive-files", [Scope()])] == ["cluster.find-standards"]
     assert [*acts_after("cluster.receive-files", [bare])] == ["award.propose-all"]
     assert [*acts_after("cluster.notify-results", [province])] == ["scorecard.verify"]
-    assert Role.HEAD in duties()
-    assert Role.HEAD not in duties(can_tho.rules)
+    assert Role.HEAD in acts_of_each_role()
+    assert Role.HEAD not in acts_of_each_role(can_tho.rules)
 
 
 def test_a_bundle_proves_a_verdict_that_rests_on_a_grade_and_on_conditions(stand, tmp_path):

@@ -13,8 +13,8 @@ import pytest
 from ledger.kernel.topics import clause_about, topics
 from ledger.regulation_files.check import check
 from ledger.regulation_files.copies import copy_of, examples
-from ledger.regulation_files.summary import PARTS, summary
-from ledger.regulation_files.writing import to_toml
+from ledger.regulation_files.summary import TOPIC_GROUPS, summary
+from ledger.regulation_files.toml_writer import to_toml
 from ledger.rulebook.ballots import votes_needed
 from ledger.rulebook.laws import full_citation
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
@@ -43,7 +43,7 @@ def test_two_thirds_of_fifteen_are_ten():
 def test_a_byte_order_mark_and_windows_line_ends_are_fine_and_count_in_the_digest():
     raw = b"\xef\xbb\xbf" + WARD.replace("\n", "\r\n").encode()
     checked = check(raw)
-    assert checked.sound
+    assert checked.is_sound
     assert checked.rules.digest == sha256(raw).hexdigest() == from_text(checked.text).digest
 
 
@@ -162,7 +162,7 @@ def test_no_value_of_another_type_stops_the_check(text):
         for key, right in [*row.items()]:
             for wrong in (1.5, [[1.5]], {"x": {}}):
                 row[key] = wrong
-                assert not check(to_toml(tables)).sound, (key, wrong)
+                assert not check(to_toml(tables)).is_sound, (key, wrong)
             row[key] = right
 
 
@@ -208,7 +208,7 @@ def test_a_law_without_a_date_gets_its_date_or_a_note(basis, cited, noted):
 
 def test_newer_law_is_a_note_and_no_fault():
     based = WARD.replace("year = 2026", 'year = 2026\nlegal_bases = ["152/2025/NĐ-CP"]')
-    assert check(based).sound
+    assert check(based).is_sound
     assert "đã có Nghị định số 368/2026/NĐ-CP" in check(based).notes[0]
     assert "đã có Nghị định số 368/2026" not in str(
         check(based.replace('CP"]', 'CP", "368/2026/NĐ-CP"]')).notes
@@ -233,7 +233,7 @@ def test_the_copy_of_a_shipped_regulation_is_a_sound_file_with_its_rules_and_cla
     ]
     assert differing == [("scale", "mặc định của sổ")] * 2
     for topic in (t for t in topics() if any(c.id == clause_about(t) for c in rules.clauses)):
-        assert checked.rules.cited(clause_about(topic)) == rules.cited(clause_about(topic))
+        assert checked.rules.citation(clause_about(topic)) == rules.citation(clause_about(topic))
 
 
 def test_the_copy_of_an_example_differs_in_its_id_alone():
@@ -302,4 +302,4 @@ def test_the_summary_and_the_manual_leave_out_no_field_of_the_format():
     shown_elsewhere = {"title", "label", "cited", "about", "cases", "ground"}
     assert {name for name in fields - shown_elsewhere if f".{name}" not in source} == set()
     assert {name for name in fields - {"opens"} if not re.search(rf"`\[*{name}\b", manual)} == set()
-    assert {*PARTS} == {name.partition(".")[0] for name in topics()}
+    assert {*TOPIC_GROUPS} == {name.partition(".")[0] for name in topics()}

@@ -12,8 +12,8 @@ import pytest
 from api.desk.regulation_form.editing import _outcomes
 from ledger.desk.regulation_drafts.citations import clause_id, split_letter
 from ledger.desk.regulation_drafts.draft import PASTED, Draft
+from ledger.desk.regulation_drafts.generated_file import GeneratedFile
 from ledger.desk.regulation_drafts.outline import AWARDS, TOPICS
-from ledger.desk.regulation_drafts.written import WrittenDraft
 from ledger.regulation_files.copies import copy_of
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.regulation import Duty, from_text, regulation
@@ -43,9 +43,9 @@ def meaning(text: str) -> dict:
     for name, table in said.items():
         for row in table if isinstance(table, tuple) else [table]:
             if isinstance(row, dict) and "clause" in row and name != "names":
-                row["clause"] = rules.cited(row["clause"])
+                row["clause"] = rules.citation(row["clause"])
     said["clauses"] = {
-        (rules.cited(c.id), c.text, c.by_hand, *sorted(c.about)) for c in rules.clauses
+        (rules.citation(c.id), c.text, c.by_hand, *sorted(c.about)) for c in rules.clauses
     }
     cases = json.dumps({case["says"]: case for case in rules.cases}, default=str)
     return said | json.loads(re.sub(r'(?:\.00|(\.\d)0)"', r'\1"', cases))  # 95.50 is 95.5
@@ -60,7 +60,7 @@ UNSEEN = WARD.replace(
 
 @pytest.mark.parametrize("text", [UNSEEN, PROVINCE, SCHOOLS, SHIPPED, *REAL], ids=count())
 def test_a_draft_loses_nothing_of_its_file(text):
-    written = WrittenDraft(Draft(Draft.of(text, {}).typed, {}))
+    written = GeneratedFile(Draft(Draft.of(text, {}).as_fields, {}))
     assert written.faults == {}
     assert meaning(written.text) == meaning(text)
     assert text.splitlines()[0] in written.text  # a comment
@@ -69,7 +69,7 @@ def test_a_draft_loses_nothing_of_its_file(text):
 @pytest.mark.parametrize("text", [WARD, PROVINCE, SCHOOLS, SHIPPED], ids=range(4))
 def test_of_an_example_each_rule_must_be_cited_and_nothing_invented_stays(text):
     draft = Draft.of(text, {}, borrowed=True)
-    written = WrittenDraft(draft)
+    written = GeneratedFile(draft)
     cited = {f"{name}.clause" for name, t in TOPICS.items() if t.cited and draft.is_on(t)}
     assert cited | {"paper.0.title", "names.0.DISTRICT"} <= written.faults.keys()
     assert {says for faults in written.faults.values() for says in faults} == {"còn để trống"}
@@ -86,8 +86,8 @@ def test_all_faults_stand_at_their_fields_in_a_clerks_words():
     draft.set(f"{second}.code", "MODELS")
     draft.set("quorum.0.present-of", "hai phần ba")
     draft.set("downgrade.on")
-    draft.press(f"drop:{local}")
-    faults = {name: says for name, (says,) in WrittenDraft(draft).faults.items()}
+    draft.apply_button(f"drop:{local}")
+    faults = {name: says for name, (says,) in GeneratedFile(draft).faults.items()}
     assert "không thấp hơn mốc 850,50 điểm" in faults[f"{merit}.threshold"]
     assert "không có ngày 31/02" in faults[f"{first}.day-month"]
     assert faults[f"{second}.code"].startswith("«Đăng ký mô hình")
@@ -101,9 +101,9 @@ def test_a_row_that_is_moved_or_renamed_keeps_its_code_and_is_still_named_by_oth
     draft = Draft.of(WARD, {})
     _, merit, local = draft.rows(AWARDS)
     draft.set(f"{merit}.name", "Bằng khen")
-    draft.press(f"up:{local}")
-    draft.set(f"{draft.press('add:awards')}.name", "Thư khen")
-    tables = WrittenDraft(draft).tables
+    draft.apply_button(f"up:{local}")
+    draft.set(f"{draft.apply_button('add:awards')}.name", "Thư khen")
+    tables = GeneratedFile(draft).tables
     assert [a["code"] for a in tables["awards"]] == ["CO-TP", "GK-PHUONG", "BK-TP", "THU-KHEN"]
     assert tables["party_levels"][1]["ceiling"] == "BK-TP"
 
@@ -111,7 +111,7 @@ def test_a_row_that_is_moved_or_renamed_keeps_its_code_and_is_still_named_by_oth
 def test_a_letter_is_split_without_its_headings_and_the_decision_that_issues_it():
     letter = split_letter(LETTER)
     assert letter.legal_bases == ["Căn cứ Luật Thi đua, khen thưởng;"]
-    assert [(clause_id(c.cited), " ".join(c.lines)) for c in letter.clauses] == [
+    assert [(clause_id(c.citation), " ".join(c.lines)) for c in letter.clauses] == [
         ("1.quyet.dinh", "Ban hành kèm theo Quyết định này Quy chế thi đua."),
         ("1", "Thang điểm Thang điểm là 100."),
         ("2", "Khen thưởng"),
@@ -129,7 +129,7 @@ def test_a_citation_quotes_its_clause_with_the_points_below_it():
     draft.set("grades.clause", "khoản 1, Điều 2")
     draft.set("by_hand.on", "1")
     draft.set(f"{draft.rows(TOPICS['by_hand'])[0]}.clause", "Điều 2 khoản 2")
-    written = WrittenDraft(draft)
+    written = GeneratedFile(draft)
     assert written.faults == {}
     rules = from_text(written.text)
     quoted = rules.clause(rules.grades[0].clause).verbatim
@@ -149,11 +149,11 @@ def test_a_share_is_not_taken_for_points_or_for_a_number_of_units():
     typed = {f"{local}.threshold": "80%", f"{local}.places": "20 %"}
     for name, value in {**typed, f"{flag}.ballot_percent": "75%"}.items():
         draft.set(name, value)
-    written = WrittenDraft(draft)
+    written = GeneratedFile(draft)
     assert all("dấu %" in written.faults[name][0] for name in typed)
     assert written.tables["awards"][0]["ballot_percent"] == 75
     draft.set(f"{flag}.ballot_percent", "2 / 3")
-    assert WrittenDraft(draft).tables["awards"][0]["ballot_percent"] == "2/3"
+    assert GeneratedFile(draft).tables["awards"][0]["ballot_percent"] == "2/3"
 
 
 def test_a_draft_keeps_the_year_of_an_undated_paper_and_tells_like_citations_apart():
@@ -165,7 +165,7 @@ scale = { clause = "m", total = "100.00" }
 clauses = [
   { id = "d", cited = "Điều 1", text = "Phạm vi" }, { id = "m", cited = "Mục 1", text = "100" },
 ]"""
-    tables = WrittenDraft(Draft.of(text, {})).tables
+    tables = GeneratedFile(Draft.of(text, {})).tables
     assert (tables["paper"]["year"], tables["scale"]["clause"]) == (2025, "m")
 
 
@@ -188,7 +188,7 @@ def test_the_summary_says_who_gets_a_grade_without_a_threshold_and_who_gets_none
     draft.set(f"{last}.threshold", "10")
     draft.set("paper.0.paper.number", "12/QĐ-UBND")
     said = {
-        s.key: [one.says for one in s.lines] for s in summary(from_text(WrittenDraft(draft).text))
+        s.key: [one.says for one in s.lines] for s in summary(from_text(GeneratedFile(draft).text))
     }
     assert "không đòi mốc điểm; không quá 1/5" in said["grades"][0]
     assert said["grades"][-1] == "Đơn vị không đạt từ 10,00 điểm: không thuộc loại nào"

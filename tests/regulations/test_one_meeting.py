@@ -57,7 +57,7 @@ def test_the_conference_agrees_open_cards_by_its_minutes_and_by_its_sheet(open_p
     assert page.get_by_label("Biên bản hội nghị tổng kết, có thống nhất điểm").is_checked()
     follow(page, "button:has-text('Đưa vào phiếu')")
     record(page)
-    totals = [office.card(A).sum(layer)[0] for layer in (Layer.REVIEW, Layer.AGREED)]
+    totals = [office.card(A).total_and_missing(layer)[0] for layer in (Layer.REVIEW, Layer.AGREED)]
     assert totals == [Decimal("947.50"), Decimal("949.50")]
 
     line = {"criterion": "I.3", "seen": "75", "points": "73"}

@@ -7,7 +7,7 @@ import pytest
 
 from ledger.desk.regulation_drafts.citations import clause_id, split_letter
 from ledger.desk.regulation_drafts.draft import LEFT_OUT, PASTED, Draft
-from ledger.desk.regulation_drafts.written import WrittenDraft
+from ledger.desk.regulation_drafts.generated_file import GeneratedFile
 from ledger.rulebook.regulation import regulation
 from tests.regulations.ward import PROVINCE
 
@@ -52,7 +52,7 @@ PHỤ LỤC
 def test_a_wrapped_line_begins_no_clause_and_ends_none(form):
     letter = split_letter(unicodedata.normalize(form, WRAPPED))
     assert letter.legal_bases == [" ".join(WRAPPED.splitlines()[1:3])]
-    assert {one.cited: " ".join(one.lines) for one in letter.clauses[2:]} == {
+    assert {one.citation: " ".join(one.lines) for one in letter.clauses[2:]} == {
         "Điều 1": "Thang điểm",
         "Điều 1 khoản 1": " ".join(WRAPPED.splitlines()[11:18]).removeprefix("1. "),
         "Điều 1 khoản 2": "Hồ sơ gồm:",
@@ -74,7 +74,7 @@ def test_a_guidance_in_parts_is_split_as_the_shipped_regulation_numbers_it():
     clauses = regulation().clauses
     text = "\n".join(clause.verbatim for clause in clauses)
     letter = split_letter(text)
-    found = {clause_id(one.cited): one for one in letter.clauses}
+    found = {clause_id(one.citation): one for one in letter.clauses}
     assert len(found) == len(letter.clauses)
     for mark in ("A.I.3", "A.II.2.1.a", "A.II.3.3.a", "B.II.2", "B.III.1.1", "C.4"):
         assert regulation().clause(mark).text.startswith(found[mark].lines[0][:40])
@@ -90,7 +90,7 @@ def test_an_article_is_quoted_without_the_decisions_and_a_second_letter_replaces
         draft.set(PASTED, text)
         draft.split_pasted()
     draft.set("grades.clause", "Điều 1")
-    written = WrittenDraft(draft)
+    written = GeneratedFile(draft)
     assert "Biên bản họp" in written.wording_of("Điều 1")
     assert "Ban hành kèm theo" not in written.wording_of("Điều 1")
     assert written.tables["paper"]["legal_bases"] == split_letter(WRAPPED).legal_bases
@@ -102,4 +102,9 @@ def test_rules_in_sections_after_a_decision_are_cited_by_their_sections(foot):
     rules = "QUY ĐỊNH\nI. ĐIỂM\n1. Thang 100.\nII. KHEN\n1. Từ 80 điểm."
     clauses = split_letter(f"Điều 1. Ban hành quy định.\n{foot}\n{rules}").clauses
     assert clauses[0] == ("Điều 1 của Quyết định", "Điều 1.", ["Ban hành quy định."])
-    assert [c.cited for c in clauses[1:]] == ["Mục I", "Mục I khoản 1", "Mục II", "Mục II khoản 1"]
+    assert [c.citation for c in clauses[1:]] == [
+        "Mục I",
+        "Mục I khoản 1",
+        "Mục II",
+        "Mục II khoản 1",
+    ]

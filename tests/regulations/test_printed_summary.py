@@ -8,7 +8,7 @@ from random import Random
 import docx
 import pytest
 
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.documents.parts import WIDE_TEXT
@@ -116,8 +116,8 @@ def test_every_row_adds_up_in_every_layer_and_rows_go_by_rank(stand, office, see
             )  # fmt: skip
             unitemised[unit, "CC"] = code
 
-    drawing = Drawing(stand.ledger, SEASON, lambda _: OfficeSettings())
-    paper = drawing.paper(WantedPaper(PaperKind.SUMMARY, "C1"))
+    drawing = DocumentBuilder(stand.ledger, SEASON, lambda _: OfficeSettings())
+    paper = drawing.paper(PaperRequest(PaperKind.SUMMARY, "C1"))
     table, ranking = paper.parts[1], standings(stand.ledger, SEASON, "C1").rows
     totals = {(row.unit, "TC"): row.own for row in ranking}
     totals |= {(row.unit, "CC"): row.review for row in ranking}
@@ -137,7 +137,7 @@ def test_every_row_adds_up_in_every_layer_and_rows_go_by_rank(stand, office, see
     assert [row.cells[1].text.split()[1] for row in table.rows] == [row.unit for row in ranking]
     assert sum(filter(None, table.widths)) <= WIDE_TEXT - 24
 
-    assert render_pdf(paper, drawing.at).startswith(b"%PDF-")
+    assert render_pdf(paper, drawing.recorded_at).startswith(b"%PDF-")
     word = docx.Document(BytesIO(render_docx(paper)))
     page, grid = word.sections[0], word.tables[1]
     room = page.page_width - page.left_margin - page.right_margin

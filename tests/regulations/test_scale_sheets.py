@@ -1,6 +1,6 @@
 """A table of 100 points with limits, entered and filled in on the pages, and printed."""
 
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.questions.scoring.scorecard import scorecard
@@ -54,9 +54,9 @@ def test_a_printed_table_with_a_cap_is_issued_and_the_running_total_follows_it(o
     confirm(unit, check)
     assert scorecard(ward.stand.ledger, SEASON, A).figure == 106
 
-    drawing = Drawing(ward.stand.ledger, SEASON, lambda _: OfficeSettings())
+    drawing = DocumentBuilder(ward.stand.ledger, SEASON, lambda _: OfficeSettings())
     for kind, about in ((PaperKind.SCORE_SHEET, A), (PaperKind.SUMMARY, "C1")):
-        printed = "\n".join(texts(drawing.paper(WantedPaper(kind, about))))
+        printed = "\n".join(texts(drawing.paper(PaperRequest(kind, about))))
         assert "Nhóm I cộng lại là 65,00, chỉ tính 60,00" in printed
         assert "\n100\n" in printed
         assert "106,00" in printed

@@ -22,17 +22,17 @@ from ledger.exports.workbooks.results import cluster_results
 from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
 from ledger.exports.workbooks.self_score_form import TypedLine, self_score_form
 from ledger.exports.workbooks.sheet import workbook
-from ledger.importing.season_files.rules import a_rule
+from ledger.importing.season_files.scoring_rules import a_rule
 from ledger.kernel.refusals import Refused
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.scoring.standings import standings
-from ledger.rulebook.formulas import Measured
+from ledger.rulebook.formulas import FormulaInput
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import from_text, regulation
 from ledger.rulebook.scale import Rescaling, Scale
 from ledger.tables.files.opening import open_sheets
-from ledger.tables.scores.issued import Issued
+from ledger.tables.scores.reference_data import ReferenceData
 from ledger.tables.scores.score_forms import find_self_scores
 from tests.acts.conftest import ADMIN, HEAD, INSPECTOR, PAPER, STANDING, UNITS, member
 from tests.audit.evidence.published import Log
@@ -96,7 +96,7 @@ CAN_THO = Scale(total="100", highest="103", bonus_highest="3", penalty_highest="
 )
 def test_parts_are_cut_first_and_the_total_once(scale, base, bonus, penalty, reach, total, cut):
     tally = scale.tally(D(base), D(bonus), D(penalty), reach=reach and D(reach))
-    assert (str(tally.total), tuple(limit.of for limit in tally.limits)) == (total, cut)
+    assert (str(tally.total), tuple(limit.kind for limit in tally.limits)) == (total, cut)
 
 
 def test_a_bonus_is_rescaled_only_where_it_is_inside_the_scale():
@@ -126,7 +126,7 @@ LATE = "bands 5=-5 10=-10 15=-20"
 )
 def test_ledger_and_spreadsheet_compute_hung_yens_cases(kind, most, rule, result, points):
     one = Leaf(kind, D(most), "SELF", rule=a_rule(rule))
-    assert str(one.resolve_points("X", None, Measured(A, result))[0]) == points
+    assert str(one.resolve_points("X", None, FormulaInput(A, result))[0]) == points
     assert worked_out(points_formula(one.rule, one, result, A)[1:]) == float(points)
 
 
@@ -137,7 +137,7 @@ def test_all_bonuses_for_exceeding_plans_have_a_limit_of_their_own():
         leaf("E", "780"), leaf("T1", "5", "bonus"), leaf("T2", "5", "bonus"),
     )  # fmt: skip
     of = summing(table, total="1000", highest="1030", surplus_highest="20")
-    figures = {c: of.leaves[c].resolve_points(c, None, Measured(A, "115"))[0] for c in measured}
+    figures = {c: of.leaves[c].resolve_points(c, None, FormulaInput(A, "115"))[0] for c in measured}
     assert "MIN(MAX(SUM(A1)-60" in total_formula(of, {"A": 0}, 0)  # the others have no points yet
     tally = of.tally(figures | {"E": D(780), "T1": D(5), "T2": D(5)})
     assert (tally.base, tally.bonus, tally.total) == (1000, 30, 1030)
@@ -219,7 +219,7 @@ def test_ledger_spreadsheet_and_verifier_give_one_total(figures, outside):
     card.scale = of.scale.model_dump(mode="json", exclude_none=True)
     card.rescaling = of.rescaling and of.rescaling.model_dump(mode="json")
     card.lines = {c.code: c.model_dump(mode="json", exclude_none=True) for c in TABLE if c.type}
-    card.own = figures
+    card.self_score = figures
     assert card.total("SELF") == total
 
 
@@ -277,12 +277,14 @@ def test_a_provinces_card_of_100_points_from_its_form_to_its_bundle(office, tmp_
     book = Computed(content)
     (last,) = (row for row in book.book["Tự chấm"].iter_rows() if row[0].value == "TỔNG CỘNG")
     assert (last[2].value, book.value("Tự chấm", last[4].coordinate)) == (100, 110)
-    known = Issued({A: form.unit_name}, lambda _: TABLE, summing=form.criteria.issued.summing)
+    known = ReferenceData(
+        {A: form.unit_name}, lambda _: TABLE, total_calculator=form.criteria.criteria_set.summing
+    )
     read = find_self_scores(open_sheets("phieu.xlsx", content), known)
     assert (read.faults, read.remarks, len(read.rows)) == ([], [], len(FULL))
 
     sent = submit(ward, A, FULL, COMPUTED)
-    assert (sent.total, sent.scale.top) == (110, 110)
+    assert (sent.total, sent.scale.highest_total) == (110, 110)
     ward.put(
         "criteria.mark-not-applicable",
         HEAD,

@@ -30,7 +30,6 @@ def app(ledger):
 
 def board(open_page, by, **looking):
     page = open_page(person=by.person, **looking)
-    page.set_default_timeout(8000)
     page.goto(f"/desk/{by.body}:{by.role}/seasons/{SEASON}/work")
     return page
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.desk.disagreements.onward import after_step
+from api.desk.disagreements.next_steps import dispute_links
 from api.pages.hat import Hat
 from ledger.aggregates.role_binding import RoleGranted
 from ledger.questions.disagreements.dispute import dispute as disagreement
@@ -116,7 +116,7 @@ def test_a_notice_is_always_listed_but_owed_only_if_a_clause_asks_for_it(stand, 
     asked = topic == "dispute.notice"
     assert (waits, "DECISION_NOT_TOLD" in found, "thông báo" in flaws) == (True, asked, True)
     for by in (HEAD, STANDING):  # owed or not, it is the next step
-        steps = after_step(stand.ledger, Hat(by), SEASON, "YK1")
+        steps = dispute_links(stand.ledger, Hat(by), SEASON, "YK1")
         [form] = (form for _, form in steps if "dispute.notify" in form)
         assert "Thông báo quyết định" in at_desk(by.person).read(form).main.text
 

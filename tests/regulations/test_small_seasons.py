@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from ledger.aggregates.scorecard import CardStage, Scorecard
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.workbooks.results import cluster_results
@@ -101,8 +101,8 @@ def decide(ward: Ward, by, unit: str, level: str):
 
 
 def paper(ward: Ward, kind=PaperKind.SUMMARY, about="C1") -> str:
-    drawing = Drawing(ward.stand.ledger, SEASON, lambda _: OfficeSettings())
-    return repr(drawing.paper(WantedPaper(kind, about)))
+    drawing = DocumentBuilder(ward.stand.ledger, SEASON, lambda _: OfficeSettings())
+    return repr(drawing.paper(PaperRequest(kind, about)))
 
 
 def test_a_ward_gives_its_awards_on_the_ratings_of_its_own_party_committee(stand):

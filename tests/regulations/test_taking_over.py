@@ -7,11 +7,11 @@ from types import SimpleNamespace
 import psycopg
 import pytest
 
-from ledger.audit.evidence.awards import ISSUED, is_issued
+from ledger.audit.evidence.awards import REGULATION_ISSUED_TOPIC, check_issued_regulation
 from ledger.audit.evidence.findings import BundleFindings
-from ledger.audit.verification.regulations import taken_over
+from ledger.audit.verification.regulations import taken_over_remarks
 from ledger.kernel.refusals import Refused
-from ledger.questions.organising.taking_over import offered_regulations
+from ledger.questions.organising.regulation_takeover import offered_regulations
 from ledger.regulation_files.published import Publication, publish
 from ledger.rulebook.regulation import from_text
 from tests.acts.conftest import ADMIN, PAPER, STANDING
@@ -77,7 +77,7 @@ def test_a_clerk_takes_over_what_is_published_and_later_its_correction(office, c
     for path in ("/regulations", START):
         assert not clerk.read(path).main.all("button", name="_take")
     with psycopg.connect(office.stand.owner) as connection:
-        (remark,) = taken_over(connection)
+        (remark,) = taken_over_remarks(connection)
     assert remark.endswith(f"tiếp nhận từ {SOURCE}, mã SHA-256 {digest(1)}")
 
     head = clerk.recorded
@@ -89,7 +89,7 @@ def test_a_clerk_takes_over_what_is_published_and_later_its_correction(office, c
     confirm(clerk, press(clerk, page, "check"))
     second = regulations.by_id("tinh-2")
     assert (second.replaces, second.names) == ("tinh-1", regulations.by_id("tinh-1").names)
-    assert not regulations.adopting("tinh-2")
+    assert not regulations.seasons_adopting("tinh-2")
     own = clerk.send(START, _correct="tinh-2").response.text
     assert ("UBND xã An" in own, "Hội đồng TĐKT phường Mẫu" in own) == (True, False)
 
@@ -125,9 +125,13 @@ def test_a_newcomer_gets_the_latest_version_which_replaces_nothing_of_its_own(
 
 def test_the_verifier_of_evidence_names_the_source_and_the_digest(office):
     facts = take(office, 1).events[0].facts.model_dump(mode="json")
-    event = SimpleNamespace(stream="regulation/tinh-1", topic=ISSUED, position=9, facts=facts)
+    event = SimpleNamespace(
+        stream="regulation/tinh-1", topic=REGULATION_ISSUED_TOPIC, position=9, facts=facts
+    )
     findings = BundleFindings()
-    assert is_issued("tinh-1", {"rules/tinh-1.toml": version(1).encode()}, [event], findings)
+    assert check_issued_regulation(
+        "tinh-1", {"rules/tinh-1.toml": version(1).encode()}, [event], findings
+    )
     assert f"từ {SOURCE}, mã SHA-256 {digest(1)}" in findings.text()
 
 

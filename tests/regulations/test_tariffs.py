@@ -8,7 +8,7 @@ import pytest
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.working_year.calendar import findings_of_unit
 from ledger.rulebook.regulation import from_text
-from ledger.rulebook.tariffs import for_discipline, for_late_report, for_reprimand
+from ledger.rulebook.tariffs import discipline_tariff, late_report_tariff, reprimand_tariff
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, OFFICE, PAPER, STANDING, UNITS, A, member
 from tests.desk.conftest import at_desk
 from tests.desk.test_recording import confirm
@@ -34,7 +34,7 @@ def points(tariff) -> Decimal | int:
 
 
 def test_a_late_report_costs_by_its_days():
-    found = [points(for_late_report(from_text(TEXT), days)) for days in (4, 5, 9, 10, 14, 15)]
+    found = [points(late_report_tariff(from_text(TEXT), days)) for days in (4, 5, 9, 10, 14, 15)]
     assert found == [0, -5, -5, -10, -10, -20]
 
 
@@ -49,11 +49,11 @@ def test_a_late_report_costs_by_its_days():
     ],
 )
 def test_a_discipline_costs_by_its_form_and_whose_it_is(form, leader, chief, costs):
-    assert points(for_discipline(from_text(TEXT), form, leader=leader, chief=chief)) == costs
+    assert points(discipline_tariff(from_text(TEXT), form, leader=leader, chief=chief)) == costs
 
 
 def test_without_a_tariff_nothing_is_proposed():
-    assert for_reprimand(from_text(WARD)) is for_late_report(from_text(WARD), 99) is None
+    assert reprimand_tariff(from_text(WARD)) is late_report_tariff(from_text(WARD), 99) is None
 
 
 @pytest.mark.parametrize(
@@ -208,4 +208,4 @@ def test_one_cut_for_a_reprimand_and_a_discipline_is_held_against_both_tariffs_t
         documents=papers, **ward.of(A),
     )  # fmt: skip
     card = charges_of(stand.ledger, SEASON, A)
-    assert (card.deducted, card.differs) == (17, None)
+    assert (card.deducted, card.difference) == (17, None)

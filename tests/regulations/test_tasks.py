@@ -14,7 +14,7 @@ TODAY = date(2026, 12, 26)
 def task(says, days=None, act=None):
     """Return a task that is due in so many days, or has no day."""
     due = None if days is None else TODAY + timedelta(days=days)
-    return Task(says, "/", "2026", act=act, due=due, late=max(-(days or 0), 0))
+    return Task(says, "/", "2026", act=act, due=due, days_late=max(-(days or 0), 0))
 
 
 def said(tasks):
@@ -26,11 +26,11 @@ def test_what_presses_comes_first_and_what_is_long_overdue_comes_last():
     found = agenda(tasks, TODAY)
     assert said(found.first) == ["late", "soon", "turn"]
     assert (said(found.later), said(found.stale)) == (["far"], ["old"])
-    assert found.answer == "Bốn việc đang chờ anh/chị"
+    assert found.heading == "Bốn việc đang chờ anh/chị"
     assert said(agenda(tasks, TODAY, presented_count=2).first) == ["late"]
-    assert agenda(tasks[:1], TODAY).answer == "Không có việc mới; còn 1 việc quá hạn đã lâu"
-    assert agenda([], TODAY).answer == "Không có việc nào đang chờ anh/chị"
-    assert agenda([], TODAY)._replace(files=2).answer == "Hai tệp đang chờ ghi"
+    assert agenda(tasks[:1], TODAY).heading == "Không có việc mới; còn 1 việc quá hạn đã lâu"
+    assert agenda([], TODAY).heading == "Không có việc nào đang chờ anh/chị"
+    assert agenda([], TODAY)._replace(file_count=2).heading == "Hai tệp đang chờ ghi"
 
 
 def test_an_act_that_waits_twice_is_listed_once():

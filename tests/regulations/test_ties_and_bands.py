@@ -3,7 +3,7 @@
 import pytest
 
 from ledger.desk.regulation_drafts.draft import Draft
-from ledger.desk.regulation_drafts.written import WrittenDraft
+from ledger.desk.regulation_drafts.generated_file import GeneratedFile
 from ledger.kernel.refusals import Refused
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.scoring.standings import standings
@@ -43,9 +43,9 @@ def test_the_criteria_of_a_tie_are_checked_summed_up_and_kept_by_the_form():
     text = by_criteria("II", "I.1")
     (ties,) = [section for section in summary(check(text).rules) if section.key == "ties"]
     assert ties.lines[0].says.endswith("tiêu chí II, rồi I.1")
-    assert from_text(WrittenDraft(Draft.of(text, {})).text).tie_criteria == ("II", "I.1")
+    assert from_text(GeneratedFile(Draft.of(text, {})).text).tie_criteria == ("II", "I.1")
     for faulty in (by_criteria(), by_criteria("I", "I"), text.replace('["CRITERIA"]', "[]")):
-        assert not check(faulty).sound
+        assert not check(faulty).is_sound
 
 
 @pytest.mark.parametrize(

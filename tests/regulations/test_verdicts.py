@@ -18,7 +18,7 @@ from ledger.rulebook.case import (
     ProsecutionCase,
     Shortcoming,
 )
-from ledger.rulebook.eligibility import assess, assess_level, grade_of, to_confirm
+from ledger.rulebook.eligibility import assess, assess_level, conditions_to_confirm, grade_of
 from ledger.rulebook.placing import Entrant, fill_places
 from ledger.rulebook.regulation import Regulation, from_text
 from tests.regulations.ward import PROVINCE, SCHOOLS, WARD
@@ -199,7 +199,7 @@ def test_a_grade_follows_points_and_ceilings_and_waits_only_for_what_matters(poi
 
 
 def test_what_the_ledger_cannot_know_is_asked():
-    assert [asked.code for asked in to_confirm(GRADING)] == ["THAM-NHUNG", "2"]
+    assert [asked.code for asked in conditions_to_confirm(GRADING)] == ["THAM-NHUNG", "2"]
 
 
 @pytest.mark.parametrize(
@@ -276,7 +276,10 @@ def test_the_guidance_overrides_the_number_and_without_any_nothing_is_filled():
 def test_a_lowered_unit_falls_from_the_award_that_its_place_gave():
     under = by_place(1, 1, 1, **LOWERING)
     second = fill_places(units("90", "80", "70", "60", B=FLAWED), under)
-    assert (winners(second), second.lowered) == ({"CO": "A", "BK": "C", "GK": "B"}, {"B": "BK"})
+    assert (winners(second), second.lowered_from) == (
+        {"CO": "A", "BK": "C", "GK": "B"},
+        {"B": "BK"},
+    )
     last = fill_places(units("90", "80", "70", "60", C=FLAWED), under)
     assert winners(last) == {"CO": "A", "BK": "B", "GK": "D"}
     assert last.awards["BK"].settled

@@ -37,7 +37,7 @@ def test_what_went_by_the_rules_contradicts_nothing():
         ({"file": "INCOMPLETE"}, "FILE_INCOMPLETE", "B.III.3"),
         ({"file": "RETURNED"}, "FILE_RETURNED", "B.III.3"),
         ({"file_late": True}, "FILE_LATE", "B.III.3"),
-        ({"over": 1}, "OVER_QUOTA", "B.III.2"),
+        ({"units_over_quota": 1}, "OVER_QUOTA", "B.III.2"),
     ],
 )
 def test_each_fact_that_does_not_fit_is_told_with_its_clause(change, code, clause):

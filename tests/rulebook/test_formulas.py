@@ -11,7 +11,7 @@ from pydantic import TypeAdapter
 from ledger.kernel.refusals import Refused
 from ledger.rulebook.formulas import (
     Achieved,
-    Measured,
+    FormulaInput,
     Rule,
     against_leader,
     compute_points,
@@ -42,7 +42,7 @@ def other(measured, target="100", unit="PX09"):
 
 
 def of(rule_, entered, *others, unit="PX01", span=SPAN):
-    how = compute_points(rule_, span, Measured(unit, entered, others))
+    how = compute_points(rule_, span, FormulaInput(unit, entered, others))
     return how.points, how.unrounded
 
 
@@ -91,16 +91,16 @@ def test_a_units_own_target_goes_before_the_common_one():
     own = leading(targets=[{"unit": "PX01", "target": "50"}, {"unit": "PX02", "target": None}])
     assert of(own, "60") == (MOST, "70")
     assert of(own, "60", unit="PX03") == (Decimal("21.00"), "21")
-    assert compute_points(own, SPAN, Measured("PX01", "60")).target == "50"
-    assert compute_points(own, SPAN, Measured("PX02", "60")).target is None
+    assert compute_points(own, SPAN, FormulaInput("PX01", "60")).target == "50"
+    assert compute_points(own, SPAN, FormulaInput("PX02", "60")).target is None
 
 
 def test_the_leader_is_told_and_a_tie_goes_by_code():
     how = compute_points(
-        leading(), SPAN, Measured("PX05", "110", (other("120"), other("120", unit="PX02")))
+        leading(), SPAN, FormulaInput("PX05", "110", (other("120"), other("120", unit="PX02")))
     )
     assert (how.leader.unit, how.leader.measured) == ("PX02", "120")
-    assert compute_points(leading(), SPAN, Measured("PX05", "110")).leader.unit == "PX05"
+    assert compute_points(leading(), SPAN, FormulaInput("PX05", "110")).leader.unit == "PX05"
 
 
 @pytest.mark.parametrize(
@@ -231,8 +231,8 @@ QUANTITATIVE = st.one_of(
 @given(QUANTITATIVE, NUMBERS, NUMBERS, OTHERS)
 def test_who_achieves_more_has_no_fewer_points_and_never_more_than_all(rule_, one, two, others):
     less, more = sorted([one, two], key=Fraction)
-    few = compute_points(rule_, SPAN, Measured("PX01", less, others))
-    many = compute_points(rule_, SPAN, Measured("PX01", more, others))
+    few = compute_points(rule_, SPAN, FormulaInput("PX01", less, others))
+    many = compute_points(rule_, SPAN, FormulaInput("PX01", more, others))
     assert 0 <= Fraction(few.unrounded) <= Fraction(many.unrounded) <= 70
     assert Decimal(0) <= few.points <= many.points <= MOST
 

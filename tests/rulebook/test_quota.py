@@ -5,7 +5,7 @@ from decimal import Decimal
 import pytest
 
 from ledger.rulebook.ballots import votes_needed
-from ledger.rulebook.quota import Candidate, over, places, tie_steps
+from ledger.rulebook.quota import Candidate, excess_over_quota, places, tie_steps
 
 
 def unit(name: str, points: str | None, women: int | None = None, people: int | None = 10):
@@ -24,7 +24,7 @@ def test_each_step_that_tells_units_apart_says_where_it_comes_from():
 @pytest.mark.clause("B.III.2")
 @pytest.mark.parametrize(("count", "quota", "by"), [(1, 1, 0), (2, 1, 1), (3, 0, 3), (3, None, 0)])
 def test_a_quota_is_exceeded_by_what_is_above_it(count, quota, by):
-    assert over(count, quota) == by
+    assert excess_over_quota(count, quota) == by
 
 
 @pytest.mark.clause("B.III.2")

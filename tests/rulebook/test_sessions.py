@@ -2,15 +2,15 @@
 
 import pytest
 
-from ledger.rulebook.regulation import regulation
-from ledger.rulebook.sessions import (
-    CONTENTS,
-    DELEGATES,
-    OBSERVED,
-    lacking,
+from ledger.rulebook.meeting_requirements import (
+    AGENDA_CLAUSES,
+    DELEGATE_CLAUSES,
+    OBSERVER_CLAUSES,
     missing_agenda_items,
+    missing_delegates,
     observer_clause,
 )
+from ledger.rulebook.regulation import regulation
 
 BOTH = ("LEADER", "SECTION")
 
@@ -31,7 +31,7 @@ def test_leaders_and_the_section_of_every_unit_come_to_signing_and_year_end(
     meeting, came, expected
 ):
     for unit in ("PX01", "PX02"):
-        assert lacking(meeting, unit, came, head="PX02", host=None) == expected
+        assert missing_delegates(meeting, unit, came, head="PX02", host=None) == expected
 
 
 @pytest.mark.clause("A.II.3.2.c-2")
@@ -47,18 +47,20 @@ def test_leaders_and_the_section_of_every_unit_come_to_signing_and_year_end(
     ],
 )
 def test_leaders_of_the_head_and_the_host_only_come_to_the_mid_year(unit, came, expected):
-    assert lacking("MIDYEAR", unit, came, head="PX02", host="PX03") == expected
+    assert missing_delegates("MIDYEAR", unit, came, head="PX02", host="PX03") == expected
 
 
 @pytest.mark.clause("B.II.4")
 def test_the_section_of_every_member_comes_to_the_preparatory_meeting_the_head_as_it_likes():
-    assert lacking("PREPARATORY", "PX01", ["SECTION"], head="PX02", host=None) == ()
-    assert lacking("PREPARATORY", "PX01", ["LEADER"], head="PX02", host=None) == ("SECTION",)
-    assert lacking("PREPARATORY", "PX02", ["LEADER"], head="PX02", host=None) == ()
+    assert missing_delegates("PREPARATORY", "PX01", ["SECTION"], head="PX02", host=None) == ()
+    assert missing_delegates("PREPARATORY", "PX01", ["LEADER"], head="PX02", host=None) == (
+        "SECTION",
+    )
+    assert missing_delegates("PREPARATORY", "PX02", ["LEADER"], head="PX02", host=None) == ()
 
 
 def test_nobody_is_asked_for_where_the_guidance_says_nothing():
-    assert lacking("THEMATIC", "PX02", ["OTHER"], head="PX02", host="PX02") == ()
+    assert missing_delegates("THEMATIC", "PX02", ["OTHER"], head="PX02", host="PX02") == ()
 
 
 @pytest.mark.clause("A.II.3.1.c-1", "A.II.3.2.c-1", "A.II.3.3.c-1")
@@ -89,5 +91,9 @@ def test_a_conference_has_its_items_and_other_meetings_have_none():
 
 
 def test_every_clause_named_here_is_the_regulations():
-    for clause in (*DELEGATES.values(), *OBSERVED.values(), *CONTENTS.values()):
+    for clause in (
+        *DELEGATE_CLAUSES.values(),
+        *OBSERVER_CLAUSES.values(),
+        *AGENDA_CLAUSES.values(),
+    ):
         assert regulation().clause(clause)

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from ledger.rulebook.regulation import regulation
-from ledger.rulebook.validity import ending, out_of_date, status_on
+from ledger.rulebook.validity import out_of_date, regulation_end, status_on
 
 OLD, NEW = regulation("ha-dong-2024"), regulation("sau-2025-07")
 
@@ -26,8 +26,8 @@ def test_what_is_out_of_date_is_said_with_its_reason_and_with_what_serves_now():
 
 def test_a_regulation_that_names_its_last_day_needs_no_other_source():
     last = date(2024, 12, 31)
-    own = ending(OLD.model_copy(update={"valid_to": last}))
+    own = regulation_end(OLD.model_copy(update={"valid_to": last}))
     assert (own.last_day, own.instead) == (last, NEW.id)
     apart = OLD.model_copy(update={"id": "x", "valid_to": last})
     assert "chưa có quy định thay thế" in out_of_date(apart, date(2025, 1, 1)).words()
-    assert ending(NEW) is None
+    assert regulation_end(NEW) is None

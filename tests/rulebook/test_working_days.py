@@ -6,10 +6,10 @@ import pytest
 
 from ledger.rulebook.working_days import (
     after_working_days,
-    certain,
+    is_schedule_verified,
+    is_working_day,
     next_working_day,
-    works,
-    years,
+    verified_years,
 )
 
 
@@ -42,7 +42,7 @@ from ledger.rulebook.working_days import (
     ],
 )
 def test_a_day_off_is_no_working_day(day, what):
-    assert not works(date.fromisoformat(day)), what
+    assert not is_working_day(date.fromisoformat(day)), what
 
 
 @pytest.mark.parametrize(
@@ -52,14 +52,14 @@ def test_a_day_off_is_no_working_day(day, what):
      "2026-01-10", "2026-02-13", "2026-02-23", "2026-04-29", "2026-05-04", "2026-08-22", "2026-09-03"],
 )  # fmt: skip
 def test_other_days_are_and_a_saturday_worked_in_exchange_too(day):
-    assert works(date.fromisoformat(day))
+    assert is_working_day(date.fromisoformat(day))
 
 
 def test_a_year_has_as_many_weekdays_off_as_its_schedule_says():
     for year, announced in ((2024, 12), (2025, 12), (2026, 14)):
         days = (date(year, 1, 1) + timedelta(days=n) for n in range(366))
         weekdays = [d for d in days if d.year == year and d.weekday() < 5]
-        assert sum(not works(d) for d in weekdays) == announced
+        assert sum(not is_working_day(d) for d in weekdays) == announced
 
 
 @pytest.mark.parametrize(
@@ -93,16 +93,16 @@ def test_working_days_are_counted_from_the_day_after(day, count, expected):
 
 
 def test_a_year_without_an_official_schedule_is_worked_out_and_told_as_not_certain():
-    assert certain(date(2024, 1, 1), date(2026, 11, 22))
-    assert not certain(date(2026, 12, 31), date(2027, 1, 1))
-    assert not works(date(2030, 9, 2))
-    assert all(year.source for year in years().values())
+    assert is_schedule_verified(date(2024, 1, 1), date(2026, 11, 22))
+    assert not is_schedule_verified(date(2026, 12, 31), date(2027, 1, 1))
+    assert not is_working_day(date(2030, 9, 2))
+    assert all(year.source for year in verified_years().values())
 
 
 def test_days_of_which_no_decision_was_found_make_what_runs_over_them_not_certain():
     """An exchange of 23/11 with 28/11/2026 was proposed; whether it was decided was not found."""
     for day in (date(2026, 11, 23), date(2026, 11, 28)):
-        assert not certain(day, day)
-    assert not certain(date(2026, 11, 1), date(2026, 12, 31))
-    assert certain(date(2026, 11, 24), date(2026, 11, 27))
-    assert certain(date(2026, 11, 29), date(2026, 12, 31))
+        assert not is_schedule_verified(day, day)
+    assert not is_schedule_verified(date(2026, 11, 1), date(2026, 12, 31))
+    assert is_schedule_verified(date(2026, 11, 24), date(2026, 11, 27))
+    assert is_schedule_verified(date(2026, 11, 29), date(2026, 12, 31))

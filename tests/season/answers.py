@@ -10,8 +10,8 @@ from ledger.rulebook.eligibility import UnitGrounds
 
 
 def answers_hold(season, cluster, walk):
-    result = cluster_result(walk.ledger.reckoning(), season, cluster).as_asked
-    for member in result.staying:
+    result = cluster_result(walk.ledger.reckoning(), season, cluster).as_requested
+    for member in result.current_members:
         try:
             answer = unit_result(walk.ledger, season, member.unit)
         except Unknown:
@@ -28,12 +28,12 @@ def answers_hold(season, cluster, walk):
         if answer.obstacles and answer.wanted in (
             *result.rules.requestable,
             *result.rules.grade_rank,
-            *result.numbered,
+            *result.limited_awards,
         ):
             obstacles_decide(result, member.unit, answer.wanted, answer.obstacles)
         elif not (answer.obstacles or (places and (places.unasked or places.on_request))):
             is_full = places and 0 < (places.number or 0) <= len(
-                result.placing.granted(answer.wanted)
+                result.placing.units_granted(answer.wanted)
             )
             assert is_full or any("phân định" in says for says in answer.open), answer
 
@@ -43,8 +43,8 @@ def obstacles_decide(result, unit, wanted, obstacles):
     met = {one.fact: one.needed for one in obstacles if not one.holder and one.fact != "quota"}
     placing = result.open_placing
     if met and len(met) < len(obstacles):  # it was lowered to this award, and is beaten there
-        fell, grounds = placing.lowered[unit], placing.grounds[unit]
-        assert grounds.admits(wanted)
+        fell, grounds = placing.lowered_from[unit], placing.grounds[unit]
+        assert grounds.qualifies_for(wanted)
         assert result.rules.rank[grounds.at_best(fell)[1]] <= result.rules.rank[wanted]
         assert qualifies(result, unit, fell, met), (unit, fell, obstacles)
         holders = [one.holder for one in obstacles if one.holder]
@@ -62,7 +62,7 @@ def obstacles_decide(result, unit, wanted, obstacles):
     for gap in (one for one in obstacles if one.holder):
         assert not met
         assert placing.ranks[gap.holder] <= placing.ranks[unit]
-        if all(places.settled for places in placing.awards.values()) and not placing.lowered:
+        if all(places.settled for places in placing.awards.values()) and not placing.lowered_from:
             assert has_place(result, unit, wanted, {"points": gap.needed}), (unit, wanted, gap)
             less = {"points": gap.needed - Decimal("0.02")}
             assert not has_place(result, unit, wanted, less, or_higher=False), (unit, wanted, gap)
@@ -73,7 +73,7 @@ def qualifies(result, unit, wanted, met):
     facts = facts if rules.awards else facts._replace(beyond=())
     grounds = UnitGrounds(mended(facts, met, rules), rules)
     if rules.awards:
-        return grounds.admits(wanted) and grounds.at_best(wanted)[1] == wanted
+        return grounds.qualifies_for(wanted) and grounds.at_best(wanted)[1] == wanted
     is_closed = any(f.effect in {"DEFERS", "LOWERS"} for f in grounds.grade().findings)
     return (
         not is_closed
@@ -104,7 +104,7 @@ def has_place(result, unit, wanted, met, *, or_higher=True):
     supposed = entrant._replace(
         facts=facts, ranks_by=entrant.ranks_by + facts.points - entrant.facts.points
     )
-    placing = result.placing_with({unit: supposed}, result.room_for_all, loser=unit)
+    placing = result.placing_with({unit: supposed}, result.stand_in_quotas, loser=unit)
     if not rules.awards:
         tied = any(one.tied for one in placing.grounds[unit].facts.beyond)
         return (

@@ -13,25 +13,25 @@ from functools import partial
 from hashlib import sha256
 from random import Random
 
+from api.desk.forms.form_trials import try_form
 from api.desk.forms.places import choose_place
 from api.desk.forms.sheets import new_form
-from api.desk.forms.trying import try_form
 from ledger.acts.act import ACTIONS, Action
-from ledger.acts.rehearsal import NotRehearsed, rehearse
-from ledger.acts.steps import present_scopes, rights_among
+from ledger.acts.custom_regulations import current_scopes, rights_among
+from ledger.acts.rehearsal import NoPreview, rehearse
 from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.desk.drafts.forms import Form
-from ledger.desk.forms.batch_place import place_for
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import draw_fields
-from ledger.desk.forms.form_fields import GIVEN, Filled, FormField
+from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormField, FormInput
+from ledger.desk.forms.reprimand_batch import place_with_month_batch
 from ledger.kernel.actors import Actor
 from ledger.kernel.fields import example_of
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import people
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 from ledger.rulebook.steps import has_meeting
 from tests.season.not_played import NOT_REACHED
 from tests.season.oracle import Put
@@ -58,11 +58,11 @@ def roles_today(ledger: Ledger) -> list[Actor]:
     """Return everybody in each role that they hold today."""
 
     def ask() -> list[Actor]:
-        ledger.kept.look()
+        ledger.cache.refresh()
         return [
             Actor(person=one.person, body=role.body, role=role.role)
             for one in people(ledger)
-            for role in at_work(ledger, one.person, ledger.today()).roles
+            for role in work_context(ledger, one.person, ledger.today()).roles
         ]
 
     return copy_context().run(ask)  # the cache is for this context only
@@ -96,7 +96,7 @@ class Clerk:
         return copy_context().run(self._next, act)
 
     def _next(self, wanted: str) -> Put | None:
-        self.ledger.kept.look()
+        self.ledger.cache.refresh()
         everybody = roles_today(self.ledger)
         for _ in range(1 if wanted else 3):
             in_line = self.year and not self.near and self.rng.random() < 0.5
@@ -114,7 +114,7 @@ class Clerk:
         """Return an act as one person fills in its form; None if the form takes nothing."""
 
         def fill_in() -> Put | None:
-            self.ledger.kept.look()
+            self.ledger.cache.refresh()
             with suppress(LedgerError):
                 return self._filled_in(by, ACTIONS[act])
             return None
@@ -134,7 +134,7 @@ class Clerk:
             self.usual.add("checks")  # an act may be possible only for some units
             if self.last_try:
                 try:
-                    with suppress(NotRehearsed):
+                    with suppress(NoPreview):
                         self.last_try()
                 except LedgerError as refusal:
                     yield refusal
@@ -142,7 +142,7 @@ class Clerk:
                     yield None
 
     def _may(self, by: Actor, act: str) -> bool:
-        return any(r.role is by.role for r in rights_among(present_scopes(self.ledger, by), act))
+        return any(r.role is by.role for r in rights_among(current_scopes(self.ledger, by), act))
 
     def _filled_in(self, by: Actor, action: Action, given: dict | None = None) -> Put | None:
         if "position" in action.parameters:  # a name is corrected on the page «Sửa sai»
@@ -155,12 +155,14 @@ class Clerk:
             body = {"name": f"Tên đúng {self.rng.randrange(1000)}", "reason": "viết sai"}
             return Put(action.name, path, body, (by.person, by.body, by.role.value), None)
         asked = dict(given or {})
-        while (place := choose_place(self.ledger, by, action, asked)).asked and not place.lacking:
-            field = place.asked[0]
+        while (
+            place := choose_place(self.ledger, by, action, asked)
+        ).fields_to_ask and not place.unavailable:
+            field = place.fields_to_ask[0]
             if field.name in asked:
                 return None
-            asked[field.name] = self._one_of(field) or field.value or place.asked[-1].value
-        if place.lacking:
+            asked[field.name] = self._one_of(field) or field.value or place.fields_to_ask[-1].value
+        if place.unavailable:
             return None
         where = {name: place.codes[name] for name in action.parameters}
         choices = Choices(self.ledger, by, action, place.codes)
@@ -170,13 +172,13 @@ class Clerk:
             return table
         head = self.ledger.journal.head()[0]
         for _ in range(TRIES):
-            fields = draw_fields(action.body, Filled(typed, faults), choices=choices)
-            typing = _Typing(self, action, choices, Filled(typed), first=not faults)
+            fields = draw_fields(action.body, FormInput(typed, faults), choices=choices)
+            typing = _Typing(self, action, choices, FormInput(typed), first=not faults)
             typed = [*typing.all(fields)]
             form = Form("", by, action.name, where, typed, 0, datetime.now(UTC), None, head)
             found = try_form(self.ledger, form)
             if found.body is not None:
-                at = place_for(self.ledger, form, found.body)
+                at = place_with_month_batch(self.ledger, form, found.body)
                 self.last_try = partial(rehearse, self.ledger, action.name, at, found.body, by=by)
             if not (faults := found.faults):
                 body = found.body.model_dump(exclude_unset=True)
@@ -257,7 +259,7 @@ class _Typing:
     """One round of filling in a form: at first all of it, then what is wrong."""
 
     def __init__(
-        self, clerk: Clerk, action: Action, choices: Choices, filled: Filled, *, first: bool
+        self, clerk: Clerk, action: Action, choices: Choices, filled: FormInput, *, first: bool
     ) -> None:
         self.clerk, self.rng, self.action, self.choices = clerk, clerk.rng, action, choices
         self.filled, self.first = filled, first
@@ -269,15 +271,15 @@ class _Typing:
                 bool(field.faults)
                 or (self.clerk.redates and field.name == "on")
                 or field.name.startswith("approver.")
-                or (wanted and field.required and not field.filled)
+                or (wanted and field.required and not field.has_input)
             )
             chance = 0.85 if field.kind in usual or field.name.endswith("reason") else 0.2
-            may = wanted and self.first and not field.seldom and not field.filled
+            may = wanted and self.first and not field.seldom and not field.has_input
             yield from self.field(field, anew=needed or (may and self.rng.random() < chance))
 
     def field(self, field: FormField, *, anew: bool) -> Iterator[tuple[str, str]]:
         if field.kind in {"document", "record"}:
-            yield from self.all(field.parts, wanted=anew or field.filled)
+            yield from self.all(field.parts, wanted=anew or field.has_input)
         elif field.kind == "rows":
             yield from self.rows(field, anew=anew)
         elif field.kind in {"union", "fold"}:
@@ -300,7 +302,7 @@ class _Typing:
                 continue
             filled = self.filled.is_filled(f"{field.name}.{row.number}.")
             wanted = anew or filled or (self.first and field.required) or row.is_wrong
-            yield f"{field.name}.{row.number}.{GIVEN}", row.given
+            yield f"{field.name}.{row.number}.{PREFILLED_MARKER}", row.prefilled_names
             yield from self.all(row.fields, wanted=wanted)
 
     def value(self, field: FormField) -> str:  # noqa: PLR0911 — one case for each kind of field

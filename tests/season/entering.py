@@ -9,9 +9,9 @@ from typing import NamedTuple
 from pypdf import PdfWriter
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.custom_regulations import adapted_rights
 from ledger.acts.policy import holds_role
 from ledger.acts.scope import resolve
-from ledger.acts.steps import holders
 from ledger.aggregates.body import Body
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import Dispute
@@ -89,7 +89,7 @@ def entry_of(ledger: Ledger, act: Put, rng: Random) -> Entry | None:
     if not clerks:
         return None
     clerk = rng.choice(clerks)
-    by_own_right = any(r.role is clerk.role and r.behalf for r in holders(scope, act.name))
+    by_own_right = any(r.role is clerk.role and r.behalf for r in adapted_rights(scope, act.name))
     given = {"on_behalf_of": body, "represented": role}
     if role == "COUNCIL" and not by_own_right:  # a council has no other role
         del given["represented"]

@@ -153,7 +153,9 @@ def _beside_acts(stand):
     """Record the events that only the desk or a command adds to an act."""
     appointed = AdministratorAppointed(body="PNV", reason="mất khóa", document=DocumentRef(**PAPER))
     acts = (
-        Act(Inquiries, f"inquiry/2024/{A}", lambda one: one.volunteer("LATE", "Muộn", "bận")),
+        Act(
+            Inquiries, f"inquiry/2024/{A}", lambda one: one.volunteer_reason("LATE", "Muộn", "bận")
+        ),
         Act(Overrulings, "overruling/PNV", lambda _: ReadingOverruled(rulings=("a",)), caused_by=0),
     )
     with closing(open_ledger(stand.owner, pool=1)) as ledger:

@@ -36,8 +36,8 @@ def knowing_group(ledger: Ledger, card: Scorecard, code: str) -> Scorecard:
     if not card.leaves or code in card.leaves:
         return card
     issued = ledger.state(CriteriaSet, *card.criteria.split("/")[1:])
-    below = card.leaves if code == TOTAL_LINE else issued.below(code, card.criteria_version)
-    return card.knowing(code, tuple(leaf for leaf in card.leaves if leaf in below))
+    below = card.leaves if code == TOTAL_LINE else issued.codes_below(code, card.criteria_version)
+    return card.with_group(code, tuple(leaf for leaf in card.leaves if leaf in below))
 
 
 def _for_group(ledger: Ledger, card: Scorecard, criterion: str, rng: Random) -> dict[str, Any]:

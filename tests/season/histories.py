@@ -23,7 +23,7 @@ from ledger.kernel.events import EnteredInError, standing
 from ledger.kernel.refusals import Unknown
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
-from ledger.questions.awarding.deciding_acts import traits_of
+from ledger.questions.awarding.outcome_causes import traits_of
 from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.inspecting.history import history
 from ledger.questions.working_year.calendar import findings_of_season
@@ -99,7 +99,7 @@ def is_watched(ledger, wrong, events, counted):
 
 def _is_watched(ledger, wrong, events, counted):
     at = events[0].position
-    ledger.kept.look()  # as in a request, so that clusters which stay the same are read once
+    ledger.cache.refresh()  # as in a request, so that clusters which stay the same are read once
     if at not in {r.position for r in standing(ledger.journal.history(events[0].stream))}:
         return False
     corrects = {"position": at, "whole": True, "reason": "gõ nhầm"}
@@ -121,7 +121,7 @@ def _is_watched(ledger, wrong, events, counted):
 
     voiding = _declared(ledger, at, wrong.by)
     void = {r.facts.position for r in voiding if type(r.facts) is EnteredInError}
-    along = ledger.journal.chosen([*void - {r.position for r in events}])
+    along = ledger.journal.events_at([*void - {r.position for r in events}])
     is_alone = all(r.facts.nature == "DERIVED" for r in along)
     if voiding and is_alone and told(ledger, wrong)[0]:
         counted["corrections compared with typing again"] += 1
@@ -187,7 +187,7 @@ def _seasons(ledger, as_of=None):
 
 
 def _signals(ledger, as_of=None):
-    ledger.kept.look()
+    ledger.cache.refresh()
     return {
         (season, one.key): one
         for season in _seasons(ledger, as_of)

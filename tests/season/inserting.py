@@ -7,9 +7,9 @@ from itertools import takewhile
 from random import Random
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.judging import rehearsing
+from ledger.acts.dry_runs import preview_ledger
 from ledger.aggregates.scorecard import Layer, ReviewOpened, Scorecard
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.journal.journal import Cut
 from ledger.kernel.events import standing
 from ledger.kernel.values import LAST_POSITION
@@ -53,7 +53,7 @@ def late_cuts(ledger: Ledger, rng: Random) -> Iterator[Put]:
         if not (clerks and opened):
             continue
         day, head = opened.on - timedelta(rng.choice((0, 0, 1))), opened.author
-        later = [line.criterion for r in past if r.on > day for line in lines_set(r.facts)]
+        later = [line.criterion for r in past if r.on > day for line in line_movements(r.facts)]
         points = card_on(ledger, season, unit, day).figures(Layer.AGREED)
         paper = {"printed": f"Biên bản số {ledger.journal.head()[0]}/BB-GM"}
         entered = {"on_behalf_of": head.body, "represented": head.role.value, "source": paper}
@@ -64,6 +64,6 @@ def late_cuts(ledger: Ledger, rng: Random) -> Iterator[Put]:
             cut = {"criterion": line, "seen": points[line], "points": points[line] - 1}
             body = cut | entered | {"reason": "thiếu", "documents": [paper], "late": True}
             act = Put("scorecard.adjust", {"season": season, "unit": unit}, body, by, day)
-            if any(map(is_inserted, told(rehearsing(ledger), act)[0])):
+            if any(map(is_inserted, told(preview_ledger(ledger), act)[0])):
                 yield act
                 break

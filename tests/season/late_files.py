@@ -10,7 +10,7 @@ from ledger.acts.series import ActSeries
 from ledger.aggregates.cluster import Cluster, ClusterEstablished
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.stages import TAKES
+from ledger.aggregates.scorecard.stages import RECOMPUTABLE_STAGES
 from ledger.aggregates.season import Season
 from ledger.importing.season_files import season_load
 from ledger.kernel.actors import Actor
@@ -33,7 +33,7 @@ def with_grants(ledger: Ledger, criteria: CriteriaSet) -> Ledger:
     series = ActSeries(ledger, Actor(person="p-UBTP", body="UBTP", role="CITY"))
     grant = {"level": "CITY_FLAG", "outcome": "GRANTED", "document": {"printed": PAPER}}
     for unit, card in ledger.states(Scorecard, criteria.code(1)).items():
-        if card.criteria == criteria.stream and card.stage in TAKES:
+        if card.criteria == criteria.stream and card.stage in RECOMPUTABLE_STAGES:
             with suppress(LedgerError):
                 series.put(
                     "award.decide", season=card.code(1), unit=unit, reason="xét riêng", **grant

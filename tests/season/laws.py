@@ -24,12 +24,12 @@ from urllib.parse import parse_qsl, unquote
 from openpyxl import load_workbook
 
 from api.desk.correcting.refilling import act_that_records, refill_form
-from api.desk.forms.trying import try_form
+from api.desk.forms.form_trials import try_form
 from api.pages.hat import Hat
 from api.pages.offers import offers
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.falling import DERIVED
-from ledger.acts.judging import rehearsing
+from ledger.acts.correcting.void_cascade import DERIVED
+from ledger.acts.dry_runs import preview_ledger
 from ledger.acts.scope import scope_of
 from ledger.aggregates.award import (
     Award,
@@ -46,7 +46,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import ResultNotified, Scorecard
 from ledger.aggregates.unit import Unit, UnitRegistered
 from ledger.desk.drafts.forms import Form
-from ledger.exports.documents.drawing import Drawing, WantedPaper
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.exports.season_reports.query import REPORTS, season_report
@@ -60,25 +60,26 @@ from ledger.kernel.values import DocumentRef, Value, viet
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import departures
-from ledger.questions.awarding.award_register import AWARD_STATUSES, award_register
-from ledger.questions.awarding.deciding_acts import changed_traits, is_change
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_views import AWARD_STATUSES
 from ledger.questions.awarding.eligibility import eligibilities, eligibility
+from ledger.questions.awarding.outcome_causes import changed_traits, is_change
 from ledger.questions.awarding.outcome_changes import outcome_changes
 from ledger.questions.awarding.outcomes import AwardOutcome
-from ledger.questions.awarding.recorded_steps import steps_in
+from ledger.questions.awarding.recorded_steps import step_codes_in
 from ledger.questions.disagreements.dispute import dispute
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.inspecting.attribution import objections_at
-from ledger.questions.inspecting.event_list import Wanted, event_list
+from ledger.questions.inspecting.event_list import EventListFilter, event_list
 from ledger.questions.inspecting.search import search
 from ledger.questions.organising.directory import directory
 from ledger.questions.reporting.feeds import FEEDS, whole_feed
 from ledger.questions.scoring.scorecard import scorecard
-from ledger.questions.scoring.season_overview import changes_after_notice, season_overview
+from ledger.questions.scoring.season_overview import count_changes_after_notice, season_overview
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.board import boards
 from ledger.questions.working_year.calendar import calendar, findings_of_season
-from ledger.questions.working_year.dossier import Upto, cluster_dossier, dossier
+from ledger.questions.working_year.dossier import JournalUpToCut, cluster_dossier, dossier
 from ledger.questions.working_year.findings import findings, impossible
 from ledger.questions.working_year.findings.impossible import impossible_streams
 from ledger.questions.working_year.turns import turns
@@ -228,7 +229,7 @@ def _excuse_void_steps(ledgers: Sequence[Ledger], rows: Sequence[Any]) -> None:
         (Award.part(stream, "unit"), code)
         for ledger in ledgers
         for stream, history in ledger.journal.below(Award.stream_prefix()).items()
-        for code in steps_in(r for r in history if r.position in voided(history))
+        for code in step_codes_in(r for r in history if r.position in voided(history))
     }
     for row in (row for row in rows if isinstance(row, dict)):
         if "not_recorded" in row:  # of the feed; the register has the words
@@ -404,7 +405,7 @@ def is_reckoned_anew(query: Callable, season: str, walk: Any) -> None:
     """What a request gets from earlier reckonings is what an empty memory gives."""
 
     def request() -> Any:
-        walk.ledger.kept.look()
+        walk.ledger.cache.refresh()
         return query(walk.ledger, season)
 
     same(
@@ -418,11 +419,14 @@ def lacks_nothing(season: str, cluster: str, walk: Any) -> None:
     """What bears on a cluster gives what all streams give; the season's page counts as its list."""
     ledger, read = walk.ledger, walk.ledger.reckoning()
     place = season, cluster, ledger.today()
-    own, whole = cluster_dossier(read, *place), dossier(Upto(ledger.journal, read.cut), *place)
+    own, whole = (
+        cluster_dossier(read, *place),
+        dossier(JournalUpToCut(ledger.journal, read.cut), *place),
+    )
     both = own, replace(whole, count_faults=own.count_faults)
     same(f"findings of {cluster}", *([*findings(of), *impossible_streams(of)] for of in both))
-    listed = event_list(ledger, season, Wanted(after_notice=True), size=1)
-    same("changes after the notice", changes_after_notice(read, season), listed.total)
+    listed = event_list(ledger, season, EventListFilter(after_notice=True), size=1)
+    same("changes after the notice", count_changes_after_notice(read, season), listed.total)
 
 
 def is_not_stale(person: str, address: str, walk: Any) -> None:
@@ -526,8 +530,8 @@ def printed(season: str, cluster: str, walk: Any) -> None:
     heads = next(line for line in cells if _RANKED[0] in line)
     summary = None
     with suppress(LedgerError):
-        drawing = Drawing(walk.ledger, season, lambda _: OfficeSettings())
-        summary = repr(drawing.paper(WantedPaper(PaperKind.SUMMARY, cluster)))
+        drawing = DocumentBuilder(walk.ledger, season, lambda _: OfficeSettings())
+        summary = repr(drawing.paper(PaperRequest(PaperKind.SUMMARY, cluster)))
     for row in rows:
         what = f"{row.figure} of {row.unit} in {season}"
         own = [line for line in table if f"/units/{row.unit}/" in repr(line)]
@@ -657,7 +661,7 @@ def is_as_its_own(entry: Entry, ledger: Ledger) -> bool:
     Tell whether either can be put for the other: not where the body has no right to it, nor where
     the standing body's own right allows more. Both are appended: it alone inserts behind a lock.
     """
-    act, tried_on = entry.act, rehearsing(ledger)
+    act, tried_on = entry.act, preview_ledger(ledger)
     (ours, kind, clause, why), (theirs, *refusal, says) = (
         told(tried_on, appended(one)) for one in (as_own(act), act)
     )
@@ -741,7 +745,7 @@ def named_acts_decide(season: str, cluster: str, walk: Any) -> None:
     If no single cause is named, no act that changed a figure or a fact would do alone.
     """
     without = cache(partial(outcome_without, walk.ledger, season))
-    chosen = walk.ledger.reckoning().chosen
+    chosen = walk.ledger.reckoning().events_at
     rules = cluster_result(walk.ledger.reckoning(), season, cluster).rules
     for unit in outcome_changes(walk.ledger, season, cluster=cluster).units:
         for one in unit.comparisons:
@@ -863,7 +867,7 @@ def feed_names_objectors(walk: Any) -> None:
 def files_are_as_their_acts(walk: Any, _: Sequence[AnyRecorded], *, whole: bool) -> Iterator[Probe]:
     for criteria in walk.ledger.states(CriteriaSet, SEASON).values():
         # Entered act by act, a late unit falls under no table that names its units.
-        if criteria.compares and not criteria.sets[criteria.latest].units:
+        if criteria.compares_units and not criteria.sets[criteria.latest_version].units:
             yield partial(follows_alike, criteria)
 
 

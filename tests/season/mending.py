@@ -23,13 +23,13 @@ from random import Random
 from typing import Any
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.judging import NotRehearsed, rehearsing
+from ledger.acts.dry_runs import NoPreview, preview_ledger
 from ledger.acts.scoring.reprimand_papers import account_at
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.scorecard import Layer, ReprimandApplied, ReprimandReversed, Scorecard
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.fields import values_in
@@ -137,8 +137,8 @@ class Mending:
         Who returned all returns all. None: a part would be all in the twin, which means more.
         """
         e, body = made.facts, {name: v for name, v in act.body.items() if name != "points"}
-        if act.name == "scorecard.apply-reprimand" and not e.keeps_figure:
-            return replace(act, body=body | {"amount": e.size})
+        if act.name == "scorecard.apply-reprimand" and not e.states_resulting_points:
+            return replace(act, body=body | {"amount": e.intended_deduction})
         if act.name != "scorecard.reverse-reprimand":
             return act
         ours, theirs = (
@@ -281,9 +281,9 @@ class Mending:
                 act = replace(act, body={"units": units} | act.body)  # noqa: PLW2901
             restored = self._declared(void[0].position)
             self.counted["restorings accepted" if restored else "restorings refused"] += 1
-            with suppress(NotRehearsed):
+            with suppress(NoPreview):
                 ledger = self.walk.ledger
-                says = restored and told(rehearsing(ledger), as_seen(ledger, act))[3]
+                says = restored and told(preview_ledger(ledger), as_seen(ledger, act))[3]
                 assert not says, f"«{events[0].facts.words()}» is restored under\n{act}\n{says}"
             break
         rewind(self.twin, head)
@@ -321,7 +321,9 @@ def _can_be_corrected(act: Put) -> bool:
 
 def _held(card: Scorecard, returned: ReprimandReversed) -> Decimal:
     account = account_at(accounts(card, ()), [(returned.reprimand, returned.reprimand_code)])
-    return sum((n.most for n in account.held if n.criterion == returned.criterion), Decimal(0))
+    return sum(
+        (n.most for n in account.outstanding_costs if n.criterion == returned.criterion), Decimal(0)
+    )
 
 
 def _is_unwatched(given: tuple[Put, Events]) -> bool:
@@ -331,7 +333,7 @@ def _is_unwatched(given: tuple[Put, Events]) -> bool:
 
 def _points(step: AnyRecorded) -> list[Decimal]:
     """Return the points in an event, but for the running total beside a line that it sets."""
-    running = {"total"} if lines_set(step.facts) else ()
+    running = {"total"} if line_movements(step.facts) else ()
     return [v for _, name, v in values_in(step.facts) if type(v) is Decimal and name not in running]
 
 

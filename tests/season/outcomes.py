@@ -13,14 +13,14 @@ from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_register import award_register
-from ledger.questions.awarding.deciding_acts import traits_of, weightiest_part
 from ledger.questions.awarding.eligibility import VerdictTold, eligibilities
-from ledger.questions.awarding.outcomes import AwardOutcome, KnownYear
+from ledger.questions.awarding.outcome_causes import main_changed_fields, traits_of
+from ledger.questions.awarding.outcomes import AwardOutcome, SeasonSnapshot
 from ledger.questions.awarding.place_views import places_of_units
 from ledger.questions.scoring.standings import standings
-from ledger.questions.supposing.left_out import left_out
+from ledger.questions.supposing.omitted_events import scenario_omissions
 from ledger.questions.supposing.scenario import Scenario
-from ledger.questions.supposing.what_if import _points, settings
+from ledger.questions.supposing.what_if import _supposed_points, events_setting_points
 
 
 class Outcome(NamedTuple):
@@ -76,7 +76,7 @@ def outcomes_of(
 
 
 def _with_todays_places(ledger, read, season, cluster):
-    today = cluster_result(ledger.reckoning(), season, cluster).as_asked
+    today = cluster_result(ledger.reckoning(), season, cluster).as_requested
     return replace(cluster_result(read, season, cluster), ceilings=today.ceilings)
 
 
@@ -101,24 +101,29 @@ def outcome_without(
     """Return a unit's outcome and total from the events of a what-if; None: in no cluster."""
     scenario, cut = Scenario(season=season, without=tuple(positions)), ledger.cut(None)[0]
     read = ledger.reckoning(cut)
-    without, coming = left_out(ledger.journal, scenario, cut).events, []
-    points, groups = _points(read, scenario, without)
+    without, coming = scenario_omissions(ledger.journal, scenario, cut).events, []
+    points, groups = _supposed_points(read, scenario, without)
     for stream, lines in points.items():  # a cause's figure is limited to its range, not refused
         history, after = read.histories([stream])[stream], cut.position + len(coming)
         gone = {event.position for event in without}
-        coming += settings(history, gone, lines, after, groups.get(stream), exact=False)
+        coming += events_setting_points(
+            history, gone, lines, after, groups.get(stream), exact=False
+        )
     supposed = read.supposing(coming, without)
     homes = [c for c, members in rosters(supposed, season).items() if unit in dict(members)]
     results = [_with_todays_places(ledger, supposed, season, cluster) for cluster in homes]
     if not results:
         return None
-    year = KnownYear(season, date.max, read.regulations, {}, {}, results[0].units, results)
+    year = SeasonSnapshot(season, date.max, read.regulations, {}, {}, results[0].units, results)
     return year.outcome(unit), year.units[unit].score.figure
 
 
 def moves_back(then: AwardOutcome, now: AwardOutcome, supposed: AwardOutcome, rules) -> bool:
     """Tell whether the weightiest changed part differs from today as it did at a baseline."""
-    part, order = weightiest_part(then, now), [one.code for one in (*rules.awards, *rules.grades)]
+    part, order = (
+        main_changed_fields(then, now),
+        [one.code for one in (*rules.awards, *rules.grades)],
+    )
 
     def has(outcome: AwardOutcome) -> list[bool]:
         traits = {(of, code) for of, code in traits_of(outcome) if of in part}

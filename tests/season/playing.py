@@ -10,7 +10,7 @@ from typing import Any
 from pydantic import ValidationError
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.judging import rehearsing
+from ledger.acts.dry_runs import preview_ledger
 from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.importing.enrolment.unit_changes import ListTerms, UnitChanges
@@ -114,7 +114,7 @@ def uploaded(ledger: Ledger, act: Put, by: Actor) -> list[Any]:
     table = read_unit_list("danh-sach.csv", act.body["text"].encode(), answers)
     season = act.path["season"]
     changes = UnitChanges(ledger, table, season, by=by, answers=answers, terms=ListTerms())
-    if changes.changed and not changes.faults:
+    if changes.has_changes and not changes.faults:
         changes.record(None)
     return ledger.journal.since(head)
 
@@ -156,7 +156,7 @@ def rehearse_late(
     ledger: Ledger, history: list[Fact], act: Put, today: Judged, later: list[Fact]
 ) -> None:
     """Expect that a paper goes before some later facts if it must, and only if it may."""
-    events, kind, clause, says = told(rehearsing(ledger), act)
+    events, kind, clause, says = told(preview_ledger(ledger), act)
     then, judged = on_its_day(history, later, by_amount(act, today))
     cards = {
         f["stream"]: f["card"] for f in judged.facts if f["what"] not in COMPUTED and "card" in f

@@ -18,14 +18,14 @@ from starlette.testclient import TestClient
 from api.desk.forms.sheets import SHEETS
 from ledger.accounts import sessions
 from ledger.acts.act import ACTIONS
+from ledger.acts.custom_regulations import current_scopes, rights_among
 from ledger.acts.policy import may_read
-from ledger.acts.steps import present_scopes, rights_among
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.reporting.feed_requests import SERVED, FeedRequest, read_whole, resume_after
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.exports.season_reports.query import REPORTS
-from ledger.importing.documents import KINDS
-from ledger.journal.kept import Kept
+from ledger.importing.documents import FILE_KINDS
+from ledger.journal.query_cache import QueryCache
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import STREAMS, TOPICS, AnyRecorded
 from ledger.ledger import Ledger
@@ -92,11 +92,11 @@ class Readers:
     @contextmanager
     def _checking_the_cache(self) -> Iterator[None]:
         """Ask anew for each cached answer that is used after a later event, and compare."""
-        kept, wrong = self.ledger.kept, []
+        kept, wrong = self.ledger.cache, []
 
         def answer(key: Any, ask: Any, **at: Any) -> Any:
             since, cached, *_ = kept._cache.answers.get(key, (None, object()))
-            given, now = Kept.cached_result(kept, key, ask, **at), kept._cache.head[0]
+            given, now = QueryCache.cached_result(kept, key, ask, **at), kept._cache.head[0]
             if "source" in at and isinstance(given, str):  # a template cannot draw a part twice
                 return given
             if given is cached and since < now and self.checked.get(key) != now:
@@ -141,11 +141,11 @@ class Readers:
         asked, shape = FeedRequest(name, **dict(parse_qsl(only)), resume=resume), FEEDS[name]
         with read_whole(self.ledger, asked) as whole:
             for row in whole.rows:
-                key = tuple(row[column] for column in shape.columns[: shape.key])
+                key = tuple(row[column] for column in shape.columns[: shape.key_length])
                 known.pop(key, None)
                 if not shape.is_deleted(row):
                     known[key] = row
-        self.followed[feed] = resume_after(self.ledger, asked, whole.at.position), known
+        self.followed[feed] = resume_after(self.ledger, asked, whole.as_of.position), known
         return known
 
     def keep_reports(self, service: str) -> None:
@@ -199,9 +199,9 @@ class Addresses:
         """Return somebody, and an address of a route."""
         given = {name: given.get(name) or self.code(name) for name in route.param_convertors}
         if "about" in given:
-            given["about"] = self.code(PaperKind(given["paper"]).trait.about)
+            given["about"] = self.code(PaperKind(given["paper"]).trait.subject_type)
         if "/loads/" in route.path:
-            given["act"] = self.rng.choice([*KINDS])
+            given["act"] = self.rng.choice([*FILE_KINDS])
         sheets = (act for act, sheet in SHEETS.items() if route.path.endswith(sheet.path))
         by = self.reader(given.get("act") or next(sheets, None))
         given |= (
@@ -219,7 +219,7 @@ class Addresses:
     def reader(self, act: str | None) -> Actor:
         """Return a role; for an act's form, one that may put the act."""
         by = self.rng.choice(self.roles)
-        roles = {r.role for r in rights_among(present_scopes(self.ledger, by), act)} if act else ()
+        roles = {r.role for r in rights_among(current_scopes(self.ledger, by), act)} if act else ()
         role = self.rng.choice(
             [*{one.role: 0 for one in self.roles if one.role in roles}] or [None]
         )

@@ -100,9 +100,11 @@ def _drawn(clerk: Clerk, names: Sequence[str], near: list[str], last: date) -> l
         if is_entered and (entry := entry_of(clerk.ledger, act, clerk.rng)):
             act = entry.act
         if made := told(clerk.ledger, act)[0]:
-            if type(e := made[0].facts) is ReprimandApplied and e.size:  # its paper states a size
+            if (
+                type(e := made[0].facts) is ReprimandApplied and e.intended_deduction
+            ):  # its paper states a size
                 sized = {k: v for k, v in act.body.items() if k not in {"points", "seen"}}
-                act = replace(act, body=sized | {"amount": e.size})
+                act = replace(act, body=sized | {"amount": e.intended_deduction})
             papers.append(act)
             lines = (act.body, *act.body.get("lines", ()))
             near = [*act.path.values(), *filter(None, (line.get("criterion") for line in lines))]
@@ -187,7 +189,7 @@ def _has_impossible_card(ledger: Ledger, papers: Sequence[Put]) -> bool:
 def _states_a_group_early(ledger: Ledger, act: Put) -> bool:
     """The council cannot state a group's points on a day before the cluster was done."""
     card = card_on(ledger, act.path["season"], act.path["unit"], act.on)
-    rules = ledger.regulations.of(ledger.state(Season, act.path["season"]), act.on)
+    rules = ledger.regulations.for_season(ledger.state(Season, act.path["season"]), act.on)
     lines = act.body["lines"] if act.name == "scorecard.determine" else ()
     has_group = any(line["criterion"] not in card.leaves for line in lines)
     return has_group and not card.is_determinable(rules)

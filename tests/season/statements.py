@@ -6,7 +6,7 @@ from decimal import Decimal
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.scorecard.movements import movements
 from ledger.cli.inspecting.explaining import explanation_lines
-from ledger.cli.inspecting.wording import AnswerWords
+from ledger.cli.inspecting.wording import AnswerFormatter
 from ledger.exports.documents.result_statement import steps_table
 from ledger.kernel.refusals import Refused
 from ledger.projections.cluster_result import cluster_result
@@ -40,13 +40,13 @@ def postings_agree(season, unit, walk):
     rows = [row for row in card.postings if row.amount or row.kind == "FIRST"]
     amounts, totals = [row.amount for row in rows], [row.total for row in rows]
     assert sum(row.effect for row in rows) == totals[-1], unit
-    assert state.sum(Layer.COUNCIL)[0] in {None, totals[-1]}, unit
+    assert state.total_and_missing(Layer.COUNCIL)[0] in {None, totals[-1]}, unit
 
     page = Read(readers.get(readers.anybody(), f"/seasons/{season}/units/{unit}/scorecard")).main
     for name, expected in (("amount", amounts[1:]), ("running", totals)):
         assert [figure(b.text) for b in page.all("b", class_=name)] == expected, ("page", unit)
 
-    said = "\n".join(explanation_lines(AnswerWords(ledger, card, season), card, None))
+    said = "\n".join(explanation_lines(AnswerFormatter(ledger, card, season), card, None))
     changes = said.split("\n\n")[1]
     sizes = re.findall(r"^· \S+  ([+−]?[\d.]+,\d\d)", changes, re.MULTILINE)
     running = re.findall(r"^· .*, tổng thành (\S+): ", changes, re.MULTILINE)

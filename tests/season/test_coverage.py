@@ -117,7 +117,7 @@ def rehearsed(seeds: Any) -> tuple[Counter[tuple[str, bool]], set[CodeType]]:
     called: set[CodeType] = set()
     sought = {f.__code__ for judged in JUDGED.values() for f in judged}
     for seed in seeds:
-        with listening(called, quiet=sought <= called):
+        with listening(called):
             history: list[Fact] = []
             for before, act, accepted in rehearse(seed, ACTS):
                 history = before
@@ -129,16 +129,21 @@ def rehearsed(seeds: Any) -> tuple[Counter[tuple[str, bool]], set[CodeType]]:
 
 
 @contextmanager
-def listening(called: set[CodeType], *, quiet: bool) -> Iterator[None]:
-    """Note what is called meanwhile; quiet, once nothing more is sought."""
-    if not quiet:
-        sys.setprofile(
-            lambda frame, event, _: called.add(frame.f_code) if event == "call" else None
-        )
+def listening(called: set[CodeType]) -> Iterator[None]:
+    """Note each function that is called meanwhile. Only its first call costs time."""
+    monitoring, tool = sys.monitoring, sys.monitoring.PROFILER_ID
+
+    def note(code: CodeType, _: int) -> object:
+        called.add(code)
+        return monitoring.DISABLE
+
+    monitoring.use_tool_id(tool, __name__)
+    monitoring.register_callback(tool, monitoring.events.PY_START, note)
+    monitoring.set_events(tool, monitoring.events.PY_START)
     try:
         yield
     finally:
-        sys.setprofile(None)
+        monitoring.free_tool_id(tool)
 
 
 def answered(history: list[Fact]) -> None:

@@ -7,7 +7,7 @@ import pytest
 
 from ledger.audit.evidence.awards import case_of, verdicts
 from ledger.audit.evidence.bundle import result_of
-from ledger.audit.evidence.card import card_of, figures_recorded
+from ledger.audit.evidence.card import card_of, mismatched_totals
 from ledger.audit.evidence.decisions import departures_from_decision
 from ledger.kernel.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED
@@ -35,7 +35,7 @@ def compared(ledger):
             continue  # every event of the unit was an error: nothing is told of it
         history = [event for event in events if event.stream == stream]
         card = card_of(history)
-        assert list(figures_recorded(history)) == []
+        assert list(mismatched_totals(history)) == []
         assert list(departures_from_decision(events, history, unit)) == []
         assert card.as_result() == told["score"], stream
         cards += 1

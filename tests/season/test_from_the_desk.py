@@ -414,7 +414,7 @@ def recorded(monkeypatch):
 
     def put(ledger, name, path, body, *, by, **how):
         receipt = submit(ledger, name, path, body, by=by, **how)
-        if isinstance(ledger.journal, rehearsal.RecordingAsSeen):
+        if isinstance(ledger.journal, rehearsal.PreviewCheckedJournal):
             given = plain(body.model_dump(exclude_unset=True, exclude={"on"}))
             who = (by.person, by.body, by.role.value)
             acts.append((Put(name, dict(path), given, who, ledger.today()), [*receipt.events]))

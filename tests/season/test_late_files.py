@@ -131,7 +131,7 @@ def test_each_self_score_of_a_load_has_its_flag_and_none_is_dated_before_the_gra
         units.read_text("utf-8") + "C1-4;Phường Mẫu C1-4;C1;2023-06-01;;CHUNG;\n", "utf-8"
     )
     flags = season_load(granted.ledger, tmp_path, by=CLERK).events[-2:]
-    causes = granted.ledger.journal.chosen([flag.facts.because_of for flag in flags])
+    causes = granted.ledger.journal.events_at([flag.facts.because_of for flag in flags])
     assert [cause.facts.moved_by for cause in causes] == ["C1-4", "MUON"]
     assert [(flag.on, flag.facts.contradicts) for flag in flags] == [
         (GRANTED, False),

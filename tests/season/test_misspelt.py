@@ -12,7 +12,7 @@ import pytest
 from pydantic import ValidationError
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.judging import Sound, judging
+from ledger.acts.dry_runs import ValidationPassed, validating_ledger
 from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import LedgerError
@@ -97,8 +97,14 @@ def taken(ledger: Any, act: Any, body: dict[str, Any]) -> bool:
     person, of, role = act.by
     by = Actor(person=person, body=of, role=Role(role))
     try:
-        put(judging(ledger), act.name, act.path, ACTIONS[act.name].body(**body, on=act.on), by=by)
-    except Sound:
+        put(
+            validating_ledger(ledger),
+            act.name,
+            act.path,
+            ACTIONS[act.name].body(**body, on=act.on),
+            by=by,
+        )
+    except ValidationPassed:
         return True
     except LedgerError, ValidationError:
         return False

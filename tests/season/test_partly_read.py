@@ -12,9 +12,9 @@ from typing import Any
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.partly_read import bases, refused_besides
+from ledger.acts.partial_validation import further_errors, prerequisite_fields
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.json_input import faults_of_form
+from ledger.kernel.json_input import validation_errors
 from tests.season import playing
 from tests.season.test_misspelt import taken
 from tests.season.walking import play
@@ -47,10 +47,10 @@ def spoiled(body: Any, way: tuple[Any, ...], *, misnamed: bool) -> Any:
 def said(ledger: Any, act: Any, sent: Any) -> dict[tuple[Any, ...], str]:
     """Return what the rules say of the rest, by the place of which they say it."""
     person, of, role = act.by
-    wrong = [e["loc"] for e in faults_of_form(ACTIONS[act.name].body, sent, json.dumps(sent))]
+    wrong = [e["loc"] for e in validation_errors(ACTIONS[act.name].body, sent, json.dumps(sent))]
     assert wrong, sent
     by = Actor(person=person, body=of, role=Role(role))
-    refused = refused_besides(ledger, act.name, act.path, sent, wrong, by=by)
+    refused = further_errors(ledger, act.name, act.path, sent, wrong, by=by)
     return {fault.path: fault.says for fault in refused.errors} if refused else {}
 
 
@@ -68,7 +68,7 @@ def untrue(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> list[Any]
         for way in [way for way in parts(body) if (act.name, *way) not in tried]:
             tried.add((act.name, *way))
             besides = said(ledger, act, spoiled(body, way, misnamed=False))
-            if isinstance(way[-1], str) and way[0] not in bases(model):
+            if isinstance(way[-1], str) and way[0] not in prerequisite_fields(model):
                 besides |= said(ledger, act, spoiled(body, way, misnamed=True))
                 besides.pop(way, None)  # that the field is missing is true
             found.extend((act.name, way, *one) for one in besides.items())

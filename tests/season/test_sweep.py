@@ -13,9 +13,9 @@ import pytest
 
 from ledger.acts.act import ACTIONS, ENVELOPE
 from ledger.acts.correcting.errors import FINAL
-from ledger.acts.correcting.falling import Along
+from ledger.acts.correcting.void_cascade import Along
+from ledger.acts.dry_runs import preview_ledger
 from ledger.acts.guard import allows
-from ledger.acts.judging import rehearsing
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import TOPICS, EnteredInError
 from ledger.kernel.fields import example_of
@@ -132,7 +132,7 @@ def filled_up(ledger, act):
             () if name in {*act.body, *ENVELOPE} else (paper, [paper], example_of(field), True)
         ):
             fuller = replace(act, body=act.body | {name: value})
-            if value and told(rehearsing(ledger), fuller)[0]:
+            if value and told(preview_ledger(ledger), fuller)[0]:
                 act = fuller
                 break
     return act
@@ -166,14 +166,14 @@ def test_an_event_is_voided_and_restored(year, topic):
             checked = []
             for along in [*refused]:
                 would, *_, refused[along] = told(
-                    rehearsing(walk.ledger), walk.declaration(position, along)
+                    preview_ledger(walk.ledger), walk.declaration(position, along)
                 )
                 if not would:
                     continue
                 del refused[along]
                 void = declared(walk, position, along)
                 fallen = [r.facts.position for r in void if type(r.facts) is EnteredInError]
-                near = walk.ledger.journal.chosen(fallen)
+                near = walk.ledger.journal.events_at(fallen)
                 if fallen not in checked:
                     check(walk, near, is_mended=False)
                 declared(walk, void[0].position, "NOTHING" if along == "NOTHING" else "ACT")

@@ -6,7 +6,7 @@ from api.pages.rendering import PageCut
 from api.pages.scoring.unit_course import course_of
 from ledger.aggregates.scorecard import Scorecard
 from ledger.questions.scoring.card_page import card_page
-from ledger.questions.scoring.explanation import explanation, way_as_it_was
+from ledger.questions.scoring.explanation import explanation, historical_totals
 from tests.season.starts import Start
 from tests.season.walking import Walk
 
@@ -25,11 +25,13 @@ def void_figures_of_a_walk(stands, seed: int) -> int:
         for stream in {r.stream for r in ledger.journal.all() if Scorecard.owns(r.stream)}:
             _, season, unit = stream.split("/")
             whole = card_page(ledger, season, unit)
-            for at, total in {s.position: s.total for s in way_as_it_was(whole.history)}.items():
+            for at, total in {
+                s.position: s.total for s in historical_totals(whole.history)
+            }.items():
                 known = explanation(ledger, season, unit, as_of=at).way
                 assert not known or known[-1].total == total, (unit, at)
             course = course_of(ledger, whole, PageCut(None, None))
-            voids += len(course.void)
-            if way := whole.explained.way:
+            voids += len(course.voided_positions)
+            if way := whole.explanation.way:
                 assert course.days[-1].total == way[-1].total, unit
         return voids

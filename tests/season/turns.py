@@ -2,15 +2,15 @@
 
 from functools import cache
 
+from ledger.acts.custom_regulations import rights_among, scopes_of
 from ledger.acts.guard import is_open
-from ledger.acts.steps import rights_among, scopes_of
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided, AwardReviewClosed
 from ledger.aggregates.complaint import Complaint, ComplaintDecided, ComplaintStage
 from ledger.aggregates.dispute import CouncilDecisionIssued, DisagreementSettled, Dispute
 from ledger.aggregates.scorecard import Layer, Scorecard
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.aggregates.season import Season
-from ledger.desk.forms.open_matters import takes
+from ledger.desk.forms.open_matters import is_matter_offered
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import successors
 from ledger.questions.disagreements.dispute_list import disputes
@@ -39,7 +39,7 @@ def somebody_has_the_turn(season, walk):
         if row.turn or row.referred_to:
             assert has_task, f"{row.dispute} is {row.stage}, and on no list"
         place = {"season": season, "dispute": row.dispute}
-        assert not row.turn or any(takes(ledger, act, place) for act in _MOVES_ON), row
+        assert not row.turn or any(is_matter_offered(ledger, act, place) for act in _MOVES_ON), row
         state = ledger.state(Dispute, season, row.dispute)
         assert has_task or _is_on_the_card(ledger, state), (
             f"the card lacks the end of {row.dispute}"
@@ -59,11 +59,11 @@ def somebody_has_the_turn(season, walk):
         is_owed = any(debt.complaint == code for debt in unpaid)
         assert is_owed or _has_taken_effect(ledger, state), f"the complaint {code} changed nothing"
     steps = (turn for turn in listed(clerk, "STANDING_BODY") if not turn.debt)
-    waiting = {turn.asked.get("complaint"): turn.act for turn in steps}
+    waiting = {turn.form_values.get("complaint"): turn.act for turn in steps}
     for code, state in ledger.states(Complaint, season).items() if clerk else ():
         if state.stage in _OPEN:
             assert code in waiting, f"the complaint {code} is on no list"
-            assert takes(ledger, waiting[code], {"season": season, "complaint": code})
+            assert is_matter_offered(ledger, waiting[code], {"season": season, "complaint": code})
 
 
 def _may(ledger, season, body, role, turn):
@@ -99,7 +99,9 @@ def _is_on_the_card(ledger, state):
         named = [(state.matter.unit, state.matter.criterion, ending.facts.points)]
     for unit, criterion, points in named:
         card = ledger.state(Scorecard, state.code(1), unit)
-        later = (line for r in card.past if r.order > ending.order for line in lines_set(r.facts))
+        later = (
+            line for r in card.past if r.order > ending.order for line in line_movements(r.facts)
+        )
         if card.figures(Layer.COUNCIL).get(criterion) != points and all(
             line.criterion != criterion for line in later
         ):

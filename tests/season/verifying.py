@@ -2,9 +2,9 @@
 
 import json
 
-from ledger.audit.evidence.card import figures_recorded
+from ledger.audit.evidence.card import mismatched_totals
 from ledger.audit.evidence.decisions import departures_from_decision
-from ledger.audit.evidence.events import Shown
+from ledger.audit.evidence.events import BundleEvent
 
 
 def shown(ledger):
@@ -13,7 +13,7 @@ def shown(ledger):
         rows = connection.execute(
             "select notification_id, state from ledger.events order by notification_id"
         ).fetchall()
-    return [Shown(position, None, json.loads(bytes(state)), None) for position, state in rows]
+    return [BundleEvent(position, None, json.loads(bytes(state)), None) for position, state in rows]
 
 
 def figures_add_up(ledger, cards):
@@ -22,7 +22,7 @@ def figures_add_up(ledger, cards):
     for stream in cards:
         history = [event for event in events if event.stream == stream]
         faults = [
-            *figures_recorded(history),
+            *mismatched_totals(history),
             *departures_from_decision(events, history, stream.split("/")[2]),
         ]
         assert not faults, f"a bundle of {stream} would not verify: {faults}"

@@ -22,8 +22,8 @@ from time import monotonic
 from typing import Any
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.falling import falling
-from ledger.acts.judging import NotRehearsed, rehearsing
+from ledger.acts.correcting.void_cascade import find_void_cascade
+from ledger.acts.dry_runs import NoPreview, preview_ledger
 from ledger.acts.lookups import BEGINNINGS
 from ledger.aggregates.award import Award
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
@@ -261,7 +261,7 @@ class Walk:
             Put(DECLARE, {"position": position}, body, (by.person, by.body, by.role.value), day)
             for by in self.rng.sample([author, *above], len(above) + 1)
         ]
-        return next((act for act in acts if told(rehearsing(self.ledger), act)[0]), acts[0])
+        return next((act for act in acts if told(preview_ledger(self.ledger), act)[0]), acts[0])
 
     def acts(self) -> list[Put]:
         """Return the acts that were put, accepted or not."""
@@ -308,7 +308,7 @@ class Walk:
         if step.entering is None:
             return None
         entry = entry_of(self.ledger, step.act, Random(step.entering))  # noqa: S311 — no secret
-        with suppress(NotRehearsed):
+        with suppress(NoPreview):
             return entry if entry and is_as_its_own(entry, self.ledger) else None
         return None
 
@@ -410,8 +410,10 @@ class Walk:
             is_on_a_flag = renumbered(act, self.in_twin | self.computed)  # which stays
             return [], 0 if is_on_a_flag else 404, "it names an event that never was"
         try:
-            events, kind, _, says = told(rehearsing(self.twin.ledger), replace(moved, version=None))
-        except NotRehearsed:
+            events, kind, _, says = told(
+                preview_ledger(self.twin.ledger), replace(moved, version=None)
+            )
+        except NoPreview:
             return [], 0, ""
         if kind and act.author:  # if the body itself is not refused, the clerk has no right there
             kind = self._in_twin(as_own(act))[1] or 403
@@ -463,7 +465,7 @@ class Walk:
         if not self.lawful or not roles_today(self.ledger):
             return
         meant = [r.facts.position for r in near if isinstance(r.facts, EnteredInError)]
-        near = self.ledger.journal.chosen(meant)
+        near = self.ledger.journal.events_at(meant)
         for law in LAWS:
             for probe in law(self, near, whole=whole):
                 self.probe(probe)
@@ -493,7 +495,7 @@ _ABOVE = ("STANDING_BODY", "COUNCIL")
 
 def _staying(ledger: Any, position: int) -> set[int]:
     """Return the events that the page of a correction names as staying, though they rest on it."""
-    return set(falling(ledger, position, "ACT").staying)
+    return set(find_void_cascade(ledger, position, "ACT").still_valid)
 
 
 def _codes(events: Any) -> list[str]:

@@ -93,4 +93,4 @@ def test_a_ledger_whose_council_has_the_demos_name_is_not_the_demo(stand):
         init(owner, person="p-1", body="PNV", council_name=COUNCIL_NAME)
     finally:
         owner.close()
-    assert not demo.demo_only(stand.ledger)
+    assert not demo.has_only_demo_data(stand.ledger)

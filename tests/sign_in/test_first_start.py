@@ -15,7 +15,7 @@ from ledger.aggregates.body import BodyKind
 from ledger.kernel.actors import Actor, Role
 from ledger.operations.first_start.address import new_address
 from ledger.operations.first_start.checklist import checklist
-from ledger.questions.organising.accounts import opens_by_code
+from ledger.questions.organising.accounts import can_identify_by_code
 from ledger.questions.organising.directory import bodies_of_kinds, people
 from tests.desk.test_ward_journey import FOUNDED
 from tests.pages.clerk import Clerk
@@ -92,7 +92,7 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     assert bodies_of_kinds(ledger, [BodyKind.DISTRICT]) == {"UBND-PHUONG-MAU": "UBND phường Mẫu"}
     assert checklist(ledger).council.kept_from == date(2026, 12, 26)
     assert ledger.names("HDTDKT", [first.person])[first.person].name == ME["person"]
-    assert local_accounts.signed_in(ledger, "van.mau", PASSWORD).person == first.person
+    assert local_accounts.check_sign_in(ledger, "van.mau", PASSWORD).person == first.person
 
     clerk.click("Ghi thể thức văn bản")
     clerk.press("Lưu", {"place": "Mẫu"})
@@ -112,7 +112,7 @@ def test_the_one_time_address_leads_to_a_checklist_that_follows_the_ledger(clerk
     admin = Actor(person=first.person, body="THUONG-TRUC", role=Role.ADMIN)
     role = ACTIONS["role.grant"].body(body="TM", role="MEMBER", from_day="2026-01-01")
     put(ledger, "role.grant", {"person": "co.mai"}, role, by=admin)
-    assert not opens_by_code(ledger, "co.mai")
+    assert not can_identify_by_code(ledger, "co.mai")
     assert checklist(ledger).missing["people"]
     local_accounts.invite(ledger, "co.mai", by=admin)
     assert "còn 2 việc" in clerk.open("/")

@@ -5,7 +5,7 @@ import time
 import psycopg
 import pytest
 
-from ledger.accounts import guesses, local_accounts, one_time_codes
+from ledger.accounts import local_accounts, one_time_codes, password_attempts
 from ledger.kernel.refusals import Refused
 from tests.cli.conftest import thidua  # noqa: F401 — a fixture
 from tests.pages.reading import Read
@@ -32,7 +32,7 @@ def invite(ledger, person="p-donvi"):
 @pytest.fixture(autouse=True)
 def account_with_codes(ledger):
     local_accounts.accept(ledger, invite(ledger).secret, **CHOSEN)
-    local_accounts.ask_codes(ledger, "p-donvi", now=PASSWORD, key=KEY, **at_step(STEP))
+    local_accounts.enable_codes(ledger, "p-donvi", now=PASSWORD, key=KEY, **at_step(STEP))
 
 
 @pytest.fixture
@@ -49,9 +49,9 @@ def test_codes_stay_on_through_new_invitations_and_each_serves_once(ledger):
         with pytest.raises(Refused, match="không đúng"):
             local_accounts.accept(ledger, secret, **CHOSEN, **wrong)
     assert local_accounts.accept(ledger, secret, **CHOSEN, **at_step(STEP + 1)) == "p-donvi"
-    assert local_accounts.signed_in(ledger, "van.an", PASSWORD) is None
-    assert local_accounts.signed_in(ledger, "van.an", PASSWORD, **at_step(STEP + 1)) is None
-    assert local_accounts.signed_in(ledger, "van.an", PASSWORD, **at_step(STEP + 2))
+    assert local_accounts.check_sign_in(ledger, "van.an", PASSWORD) is None
+    assert local_accounts.check_sign_in(ledger, "van.an", PASSWORD, **at_step(STEP + 1)) is None
+    assert local_accounts.check_sign_in(ledger, "van.an", PASSWORD, **at_step(STEP + 2))
 
 
 def test_codes_stay_on_if_an_invitation_fails_after_the_old_account_has_ended(office, ledger):
@@ -80,8 +80,13 @@ def test_the_page_says_that_codes_stay_on_and_the_link_alone_lets_nobody_in(
 
 def test_who_guesses_codes_on_an_invitation_must_wait(ledger, browser_of):
     path, guest = invite(ledger).path, browser_of()
-    answers = [guest.post(path, data=CHOSEN | {"code": "x"}) for _ in range(guesses.FREE + 1)]
-    assert [answer.status_code for answer in answers] == [422] * guesses.FREE + [429]
+    answers = [
+        guest.post(path, data=CHOSEN | {"code": "x"})
+        for _ in range(password_attempts.FREE_ATTEMPTS + 1)
+    ]
+    assert [answer.status_code for answer in answers] == [422] * password_attempts.FREE_ATTEMPTS + [
+        429
+    ]
     assert answers[-1].headers["Retry-After"]
 
 
@@ -91,7 +96,7 @@ def test_the_box_for_a_lost_phone_switches_codes_off(ledger, administrator, brow
     address, guest = slip.main.one("input", id="address").attributes["value"], browser_of()
     assert not Read(guest.get(address)).main.all("input", name="code")
     assert guest.post(address, data=CHOSEN, follow_redirects=False).status_code == 303
-    assert local_accounts.signed_in(ledger, "van.an", PASSWORD)
+    assert local_accounts.check_sign_in(ledger, "van.an", PASSWORD)
 
 
 @pytest.mark.parametrize(
@@ -106,7 +111,7 @@ def test_the_command_switches_codes_off_only_for_a_lost_phone(
     says,
 ):
     status, said, _ = thidua(office, "account", "invite", "p-donvi", "--as", "p-admin:TT:ADMIN", *options)  # fmt: skip
-    assert local_accounts.own(office.ledger, "p-donvi").asks_codes == stay_on
+    assert local_accounts.local_account_of(office.ledger, "p-donvi").asks_codes == stay_on
     assert (status, says in said) == (0, True)
 
 

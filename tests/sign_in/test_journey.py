@@ -46,7 +46,6 @@ def page(address, request):
             viewport={"width": 320, "height": 800},
             java_script_enabled=request.param,
         )
-        context.set_default_timeout(20_000)
         page = context.new_page()
         clicks_wait_for_the_whole_page(page)
         page.judged = request.param  # axe is a script itself

@@ -5,8 +5,8 @@ import threading
 import psycopg
 import pytest
 
-from ledger.accounts import guesses, local_accounts, one_time_codes, passwords, sessions
-from ledger.accounts.guesses import TooSoon
+from ledger.accounts import local_accounts, one_time_codes, password_attempts, passwords, sessions
+from ledger.accounts.password_attempts import TooSoon
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
@@ -18,7 +18,7 @@ OTHER = "mai đi chợ mua cam sành"
 
 def signed_in(ledger, *typed, **more):
     """Return the person who signs in."""
-    found = local_accounts.signed_in(ledger, *typed, **more)
+    found = local_accounts.check_sign_in(ledger, *typed, **more)
     return found and found.person
 
 
@@ -144,29 +144,29 @@ def test_after_five_wrong_passwords_each_try_must_wait_whether_the_name_exists_o
 ):
     opened(ledger)
     for name in ("van.an", "khong.co"):
-        for _ in range(guesses.FREE):
+        for _ in range(password_attempts.FREE_ATTEMPTS):
             assert signed_in(ledger, name, OTHER) is None
         with pytest.raises(TooSoon) as soon:
             signed_in(ledger, name, PASSWORD)
-        assert 1 <= soon.value.seconds <= guesses.FIRST_WAIT
-    older(office.stand, "desk.guesses", "last", f"{guesses.FIRST_WAIT} seconds")
+        assert 1 <= soon.value.seconds <= password_attempts.FIRST_WAIT
+    older(office.stand, "desk.guesses", "last", f"{password_attempts.FIRST_WAIT} seconds")
     assert signed_in(ledger, "van.an", PASSWORD) == "p-donvi"
-    for _ in range(guesses.FREE):  # the right password has begun the count again
+    for _ in range(password_attempts.FREE_ATTEMPTS):  # the right password has begun the count again
         assert signed_in(ledger, "van.an", OTHER) is None
 
 
 def guess_on(ledger, browser):
-    for _ in range(guesses.FREE + 1):
+    for _ in range(password_attempts.FREE_ATTEMPTS + 1):
         signed_in(ledger, "van.an", OTHER, browser=browser)
 
 
 def test_whoever_types_wrong_passwords_for_a_colleague_does_not_keep_them_out(ledger):
     opened(ledger)
-    mine = local_accounts.signed_in(ledger, "van.an", PASSWORD).browser
+    mine = local_accounts.check_sign_in(ledger, "van.an", PASSWORD).browser
     for browser in ("", "khac"):
         with pytest.raises(TooSoon):
             guess_on(ledger, browser)
-    next_one = local_accounts.signed_in(ledger, "van.an", PASSWORD, browser=mine)
+    next_one = local_accounts.check_sign_in(ledger, "van.an", PASSWORD, browser=mine)
     assert next_one.person == "p-donvi"
     with pytest.raises(TooSoon):  # each sign-in gives another id
         signed_in(ledger, "van.an", PASSWORD, browser=mine)
@@ -175,15 +175,15 @@ def test_whoever_types_wrong_passwords_for_a_colleague_does_not_keep_them_out(le
 
 
 def test_waiting_grows_to_a_minute_and_no_further(office, ledger):
-    for _ in range(guesses.FREE):
-        guesses.count(ledger, "ai")
+    for _ in range(password_attempts.FREE_ATTEMPTS):
+        password_attempts.count(ledger, "ai")
     waits = []
     for _ in range(6):
         with pytest.raises(TooSoon) as soon:
-            guesses.count(ledger, "ai")
+            password_attempts.count(ledger, "ai")
         waits.append(soon.value.seconds)
         older(office.stand, "desk.guesses", "last", f"{soon.value.seconds} seconds")
-        guesses.count(ledger, "ai")
+        password_attempts.count(ledger, "ai")
     assert waits == [5, 10, 20, 40, 60, 60]
 
 
@@ -192,7 +192,7 @@ def test_tries_sent_at_once_count_as_many(ledger):
 
     def guess():
         try:
-            guesses.count(ledger, "ai")
+            password_attempts.count(ledger, "ai")
         except TooSoon:
             return
         let_in.append(1)
@@ -202,7 +202,7 @@ def test_tries_sent_at_once_count_as_many(ledger):
         thread.start()
     for thread in threads:
         thread.join()
-    assert len(let_in) == guesses.FREE
+    assert len(let_in) == password_attempts.FREE_ATTEMPTS
 
 
 def test_a_name_that_nobody_has_costs_the_same_work(ledger, monkeypatch):
@@ -258,11 +258,11 @@ def test_with_codes_a_password_is_not_enough_and_each_code_serves_once(ledger):
         return one_time_codes.code_at(key, at // 30)
 
     with pytest.raises(Refused, match="ứng dụng"):
-        local_accounts.ask_codes(
+        local_accounts.enable_codes(
             ledger, "p-donvi", now=PASSWORD, key=key, code=code(now - 600), clock=lambda: now
         )
     session = sessions.begin(ledger, "p-donvi")
-    local_accounts.ask_codes(
+    local_accounts.enable_codes(
         ledger, "p-donvi", now=PASSWORD, key=key, code=code(now), clock=lambda: now
     )
     assert sessions.person_of(ledger, session) is None
@@ -274,7 +274,7 @@ def test_with_codes_a_password_is_not_enough_and_each_code_serves_once(ledger):
     assert enter(code(now), now) is None  # it was used to switch them on
     assert enter(code(now + 30), now + 30) == "p-donvi"
     assert enter(code(now + 30), now + 30) is None
-    local_accounts.ask_no_codes(ledger, "p-donvi", now=PASSWORD)
+    local_accounts.disable_codes(ledger, "p-donvi", now=PASSWORD)
     assert enter("", now + 30) == "p-donvi"
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from ledger.accounts import local_accounts, one_time_codes, sessions
-from ledger.accounts.guesses import FREE
+from ledger.accounts.password_attempts import FREE_ATTEMPTS
 from tests.pages.conftest import as_demo
 from tests.pages.reading import Read
 from tests.sign_in.conftest import ADMIN
@@ -91,12 +91,14 @@ def test_every_field_for_a_password_is_masked_and_says_to_programs_what_it_is(le
 def test_a_wrong_name_and_a_wrong_password_are_answered_alike(ledger, browser_of):
     opened(ledger)
     wrong = [
-        enter(browser_of(), OTHER, name) for name in ("van.an", "khong.co") for _ in range(FREE + 1)
+        enter(browser_of(), OTHER, name)
+        for name in ("van.an", "khong.co")
+        for _ in range(FREE_ATTEMPTS + 1)
     ]
     texts = [answer.text.replace("khong.co", "van.an") for answer in wrong]
-    assert texts[: FREE + 1] == texts[FREE + 1 :]
-    assert [answer.status_code for answer in wrong] == [*[403] * FREE, 429] * 2
-    assert wrong[FREE].headers["retry-after"] == "5"
+    assert texts[: FREE_ATTEMPTS + 1] == texts[FREE_ATTEMPTS + 1 :]
+    assert [answer.status_code for answer in wrong] == [*[403] * FREE_ATTEMPTS, 429] * 2
+    assert wrong[FREE_ATTEMPTS].headers["retry-after"] == "5"
 
 
 @pytest.mark.parametrize(

@@ -129,7 +129,7 @@ def test_an_answer_to_another_browser_signs_nobody_in(service, browser):
 
 
 def test_over_tls_a_sign_in_cannot_be_begun_by_a_neighbouring_host(service):
-    public = service.app.state.identity.public = "https://thidua.example.vn"
+    public = service.app.state.identity.public_url = "https://thidua.example.vn"
     browser = TestClient(service.app, public, headers={"Sec-Fetch-Site": "cross-site"})
     begun = browser.get("/sign-in/provider", follow_redirects=False)
     (state,) = parse_qs(urlsplit(begun.headers["location"]).query)["state"]

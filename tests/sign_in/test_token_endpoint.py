@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 
 from api.incidents import Incidents, reporting_to
-from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderAway
+from api.sign_in.provider import Attempt, NotSignedIn, Provider, ProviderUnavailable
 from tests.mail.mail_server import certified
 
 EXPIRED = 400, {"error": "invalid_grant"}
@@ -61,7 +61,7 @@ def small_provider(token=lambda _: EXPIRED, context=None):
 
 def exchange(server, client="so-cai", secret="bi-mat"):  # noqa: S107 — of a test
     provider = Provider(server.issuer, client, secret)
-    provider.signed_in(Attempt.begin("/"), "http://127.0.0.1/back", {"code": "ma-mot-lan"})
+    provider.finish_sign_in(Attempt.begin("/"), "http://127.0.0.1/back", {"code": "ma-mot-lan"})
 
 
 def test_the_token_endpoint_is_trusted_by_the_same_roots_as_the_description(tmp_path, monkeypatch):
@@ -72,7 +72,7 @@ def test_the_token_endpoint_is_trusted_by_the_same_roots_as_the_description(tmp_
     monkeypatch.setenv("SSL_CERT_FILE", ssl.get_default_verify_paths().openssl_cafile)
     monkeypatch.setenv("SSL_CERT_DIR", str(roots))
     with small_provider(context=context) as server:
-        with pytest.raises(ProviderAway):
+        with pytest.raises(ProviderUnavailable):
             exchange(server)
         subprocess.run(["openssl", "rehash", roots], check=True)
         with pytest.raises(NotSignedIn, match="hết hạn"):
@@ -115,7 +115,7 @@ def test_the_administrator_reads_why_the_token_endpoint_signed_nobody_in(capsys,
         small_provider(lambda _: answer) as server,
         Incidents() as incidents,
         reporting_to(incidents),
-        pytest.raises((NotSignedIn, ProviderAway)),
+        pytest.raises((NotSignedIn, ProviderUnavailable)),
     ):
         exchange(server)
     said = capsys.readouterr().err

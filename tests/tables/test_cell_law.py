@@ -11,6 +11,7 @@ import pytest
 import xlsxwriter
 
 from ledger.tables import Answers, Column, Layout, open_sheets, read_table
+from ledger.tables.annotated_copy import annotate_file
 from ledger.tables.cells import (
     BadCell,
     a_code,
@@ -21,7 +22,6 @@ from ledger.tables.cells import (
     typed_day,
     written_day_first,
 )
-from ledger.tables.noted import with_notes
 from tests.tables.saving import Typed, as_csv, as_ods, as_text, as_xls, as_xlsx, changed
 
 LAYOUT = Layout(
@@ -205,7 +205,7 @@ def test_a_computed_zero_stays_one_in_the_copy_with_notes():
     book.calculation.fullCalcOnLoad = None
     book.save(out := io.BytesIO())
     computed = changed(out.getvalue(), (b"<v />", b"<v>0</v>"), (b"<v></v>", b"<v>0</v>"))
-    copy = with_notes("table.xlsx", computed, [])
+    copy = annotate_file("table.xlsx", computed, [])
     assert copy.is_copy
     assert [read_table(LAYOUT, raw).rows[0]["points"] for raw in (computed, copy.content)] == [0, 0]
 

@@ -13,7 +13,7 @@ import xlsxwriter
 
 from ledger.importing.season_files.files import CRITERIA, UNITS, criterion_of
 from ledger.tables import Answers, open_sheets, read_table
-from ledger.tables.scores.issued import Issued
+from ledger.tables.scores.reference_data import ReferenceData
 from ledger.tables.scores.score_forms import find_self_scores
 from ledger.tables.summary.rows import read_summary
 
@@ -22,7 +22,7 @@ ISSUED = [
     criterion_of(row) for row in read_table(CRITERIA, (CLEAN / "criteria.csv").read_bytes()).rows
 ]
 NAMES = {"F00-A": "UBND phường Mẫu Hưng", "F00-B": "UBND phường Mẫu Thịnh"}
-KNOWN = Issued(NAMES, lambda _: ISSUED)
+KNOWN = ReferenceData(NAMES, lambda _: ISSUED)
 POINTS = {
     "I.1": "240.50", "I.2": "190.00", "I.3": "145.00", "II.1": "150.00", "II.2": "95.00",
     "III": "98.00", "IV": "10.00", "P.1": "0.00",
@@ -287,7 +287,7 @@ def test_each_of_several_forms_must_name_its_unit():
 
 def test_a_unit_without_criteria_is_said_once():
     form = FORMS["only the numbers match, and the maximum with them"].partition("\n")[2]
-    known = Issued(NAMES, lambda unit: ISSUED if unit in NAMES else [])
+    known = ReferenceData(NAMES, lambda unit: ISSUED if unit in NAMES else [])
     sheets = open_sheets("tu-cham.csv", form.encode())
     (fault,) = find_self_scores(sheets, known, Answers(unit="PX99")).faults
     assert fault.message == (

@@ -245,3 +245,11 @@ def test_figures_under_no_heading_and_above_the_header_are_asked_about():
         "bỏ qua cột E (không có tiêu đề)",
         "bỏ qua dòng 1 «F00-B I.1 200» của trang «Bảng»: ở trên dòng tiêu đề",
     ]
+
+
+def test_a_summary_without_names_of_criteria_does_not_hide_the_sheets_after_it():
+    first, second = (form([name], OWN, head=()) for name in KNOWN.units.values())
+    nameless = [("STT", KNOWN.units["F00-A"]), (9, 240)]
+    table = read(first, "khong", nameless=nameless, second=second)
+    assert points(table, "F00-A") == points(table, "F00-B") == POINTS
+    assert not table.readable

@@ -9,8 +9,8 @@ import xlsxwriter
 
 from ledger.importing.season_files.files import UNITS
 from ledger.tables import read_table
+from ledger.tables.annotated_copy import NOTES_APART_NOTICE, annotate_file
 from ledger.tables.faults import FileFault
-from ledger.tables.noted import APART, with_notes
 
 pytestmark = pytest.mark.filterwarnings("ignore:Workbook contains no default style")
 
@@ -36,7 +36,7 @@ def test_a_workbook_keeps_its_cells_and_gets_notes():
     sheet.write_formula("H4", "=1+1", None, 2)
     book.close()
     table = read_table(UNITS, out.getvalue(), "don-vi.xlsx")
-    name, noted, _ = with_notes("don-vi.xlsx", out.getvalue(), table.faults)
+    name, noted, _ = annotate_file("don-vi.xlsx", out.getvalue(), table.faults)
     assert name == "don-vi-ghi-chu.xlsx"
     assert {place: text.partition(";")[0] for place, text in notes(noted).items()} == {
         ("Đơn vị", "B4"): "«Phường 1» không dùng làm mã được",
@@ -49,7 +49,7 @@ def test_a_workbook_keeps_its_cells_and_gets_notes():
 def test_a_text_file_comes_back_as_a_workbook_without_formulas():
     raw = b"unit,name,cluster,from,to\nP1,=1+1,C1,2024-02-30,\n"
     table = read_table(UNITS, raw)
-    name, noted, _ = with_notes("units.csv", raw, table.faults)
+    name, noted, _ = annotate_file("units.csv", raw, table.faults)
     assert name == "units-ghi-chu.xlsx"
     assert list(notes(noted)) == [("Tệp", "D2")]
     cell = openpyxl.load_workbook(io.BytesIO(noted)).active["B2"]
@@ -81,19 +81,23 @@ def made(fill):
 @pytest.mark.parametrize("lost", [*LOST, "notes-and-text-box.xlsx"])
 def test_where_a_copy_would_lose_something_the_faults_are_listed_apart(lost):
     raw = made(LOST[lost]) if lost in LOST else (SAVED / lost).read_bytes()
-    noted = with_notes("bang.xlsx", raw, [WRONG])
+    noted = annotate_file("bang.xlsx", raw, [WRONG])
     (sheet,) = openpyxl.load_workbook(io.BytesIO(noted.content), data_only=True)
     said, _, fault = sheet.values
-    assert (noted.is_copy, said[1], fault) == (False, f"{APART}.", (WRONG.place, "=cộng sai"))
+    assert (noted.is_copy, said[1], fault) == (
+        False,
+        f"{NOTES_APART_NOTICE}.",
+        (WRONG.place, "=cộng sai"),
+    )
 
 
 def test_a_copy_keeps_the_offices_colour_and_has_every_note_of_merged_cells():
     raw = made(lambda b, s: s.merge_range("D5:D6", 7, b.add_format({"bg_color": "#00FF00"})))
-    noted = with_notes("bang.xlsx", raw, [WRONG, WRONG._replace(cell="D5", says="khác")])
+    noted = annotate_file("bang.xlsx", raw, [WRONG, WRONG._replace(cell="D5", says="khác")])
     cell = openpyxl.load_workbook(io.BytesIO(noted.content)).active["D5"]
     assert (cell.fill.fgColor.rgb, cell.comment.text) == ("FF00FF00", "=cộng sai\nkhác")
 
 
 def test_the_copy_of_a_text_file_keeps_a_note_mark():
-    noted = with_notes("bang.csv", "Tên;Điểm\nA;27,5¹".encode(), [])
+    noted = annotate_file("bang.csv", "Tên;Điểm\nA;27,5¹".encode(), [])
     assert openpyxl.load_workbook(io.BytesIO(noted.content)).active["B2"].value == "27,5¹"

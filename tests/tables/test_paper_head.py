@@ -18,9 +18,9 @@ def test_a_head_gives_issuer_title_year_document_and_unit():
     paper, title = "Quyết định số 88-QĐ/ĐU ngày 08/12/2025", "BẢNG ĐIỂM KHỐI TRƯỜNG HỌC NĂM 2026"
     head = head_of(f"UBND XÃ MẪU;;CỘNG HÒA\nTRƯỜNG KIM ĐỒNG\n{title}\n(Kèm theo {paper})")
     assert head[1:] == (title, [2026], None, paper, "TRƯỜNG KIM ĐỒNG")
-    assert head.named({"K": "Khối trường học", "L": "Khối phòng"}) == "K"
+    assert head.unit_code({"K": "Khối trường học", "L": "Khối phòng"}) == "K"
     misspelt = {"A": "Trường Kim Đông"}
-    assert (head.named(misspelt), head.owner(misspelt)) == (None, "TRƯỜNG KIM ĐỒNG")
+    assert (head.unit_code(misspelt), head.owner(misspelt)) == (None, "TRƯỜNG KIM ĐỒNG")
 
 
 @pytest.mark.parametrize(

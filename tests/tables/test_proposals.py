@@ -16,7 +16,7 @@ def test_collectives_are_read_with_their_awards_and_votes():
         ("A", "CITY_FLAG", 11, 11),
         ("B", "CITY_MERIT", 10, 11),
     ]
-    assert found.left_out == ["Trần Thị Mẫu"]
+    assert found.skipped_persons == ["Trần Thị Mẫu"]
 
 
 def test_an_unknown_collective_and_an_unclear_award_are_faults():

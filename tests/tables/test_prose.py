@@ -5,7 +5,7 @@ import io
 import docx
 import pytest
 
-from ledger.importing.documents.recognising import glance_at
+from ledger.importing.documents.recognising import summarise_file
 from ledger.importing.enrolment.unit_list import read_unit_list
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
@@ -32,8 +32,8 @@ BEST, GOOD = "Hoàn thành xuất sắc nhiệm vụ", "Hoàn thành tốt nhi�
 def read(kind, *paragraphs):
     """Return name and value of each row (and a lead, if any), and the check's doubts."""
     sheets = open_sheets("a.docx", paper(*kind, *paragraphs))
-    glance, marks = glance_at(sheets, ""), sheets.sheets[0].marks
-    assert (glance.kind or glance.by_hand) == KINDS[kind]
+    glance, marks = summarise_file(sheets, ""), sheets.sheets[0].marks
+    assert (glance.kind or glance.manual_act) == KINDS[kind]
     doubts, _ = check_prose(marks.prose, marks.listed, {name: name for name in (A, B, C, OFFICE)})
     last = 4 if kind == CLUSTER else 3
     rows = [r.cells[1:last] for r in sheets.sheets[0].rows if r.cells[0].isdigit()]
@@ -139,7 +139,7 @@ def test_a_letterhead_set_with_tabs_is_read_and_a_struck_name_is_asked_about():
         document.add_paragraph(text)
     document.add_paragraph().add_run(f"2. {B}").font.strike = True
     document.save(saved := io.BytesIO())
-    head = glance_at(open_sheets("a.docx", saved.getvalue()), "").head
+    head = summarise_file(open_sheets("a.docx", saved.getvalue()), "").head
     assert head.paper == "Quyết định số 1/QĐ-UBND ngày 05/01/2024"
     assert head.issuer == "ỦY BAN NHÂN DÂN QUẬN MẪU"
     (asked,) = read_unit_list("a.docx", saved.getvalue(), Answers()).questions
@@ -158,9 +158,9 @@ def test_a_letterhead_set_with_tabs_is_read_and_a_struck_name_is_asked_about():
 @pytest.mark.parametrize("task", ["thẩm định điểm", "tự chấm điểm", "báo cáo thành tích năm trước"])
 def test_the_kind_of_a_paper_in_prose_is_that_of_its_list(kind, listing, task):
     sheets = open_sheets("a.docx", paper(*kind, listing, f"Các đơn vị có trách nhiệm {task}."))
-    assert glance_at(sheets, "").kind == KINDS[kind]
+    assert summarise_file(sheets, "").kind == KINDS[kind]
 
 
 def test_year_end_minutes_of_a_cluster_are_known_without_a_word_on_scores():
     minutes = paper("4/BB-CTĐ", "BIÊN BẢN", "Họp tổng kết năm 2024", by="CỤM THI ĐUA SỐ 1")
-    assert glance_at(open_sheets("a.docx", minutes), "").kind == "cluster.adjust"
+    assert summarise_file(open_sheets("a.docx", minutes), "").kind == "cluster.adjust"

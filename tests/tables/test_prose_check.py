@@ -7,7 +7,7 @@ from time import thread_time
 
 import pytest
 
-from ledger.importing.documents.recognising import glance_at
+from ledger.importing.documents.recognising import summarise_file
 from ledger.tables import Answers, open_sheets
 from ledger.tables.prose_lists.prose_confirming import confirm_prose_rows
 from tests.tables.papers_in_prose import paper
@@ -143,4 +143,4 @@ def test_the_time_for_a_list_of_clusters_grows_with_its_length():
 @pytest.mark.parametrize("about", ["rà soát, chấm điểm thi đua", "tự chấm điểm", "thẩm định"])
 def test_a_letter_without_a_table_or_a_score_is_no_table_of_scores(title, about):
     raw = paper("5/TB", title, f"Về việc {about} năm 2024", "Các đơn vị gửi hồ sơ đúng hạn.", "2")
-    assert glance_at(open_sheets("a.docx", raw), "").kind == ""
+    assert summarise_file(open_sheets("a.docx", raw), "").kind == ""

@@ -5,16 +5,16 @@ from decimal import Decimal
 
 import pytest
 
-from ledger.importing.documents.recognising import glance_at
+from ledger.importing.documents.recognising import summarise_file
 from ledger.importing.documents.scores.cards import COLUMNS, read_cards
 from ledger.importing.season_files.numbering import Numbering
 from ledger.tables import Answers, Sheet, SheetRow, Sheets
 from ledger.tables.answers import Preview
 from ledger.tables.headings import RowNumber
 from ledger.tables.overruling import apply_rulings
-from ledger.tables.scores.printed_sums import is_doubt
+from ledger.tables.scores.printed_sums import is_warning
 from ledger.tables.scores.row_reasons import reasons_by_unit
-from ledger.tables.scores.unit_columns import OWN, REPEATED, REVIEWED
+from ledger.tables.scores.unit_columns import OWN_LAYER, REPEATED_LAYER, REVIEW_LAYER
 from ledger.tables.table import read_sheets
 from tests.tables.generated.drafts import Item
 from tests.tables.generated.verdicts import season_of
@@ -60,23 +60,23 @@ def answered(text, words, *layers, units=UNITS):
 @each_layout
 def test_both_layers_are_read_without_a_question(text):
     table = opened(text.format("Tự chấm", "Khối chấm"))
-    assert totals(table, OWN, REVIEWED, REPEATED) == [FIRST, SECOND, FIRST]
+    assert totals(table, OWN_LAYER, REVIEW_LAYER, REPEATED_LAYER) == [FIRST, SECOND, FIRST]
     assert not table.faults
 
 
 @each_layout
 def test_a_column_that_could_be_meant_as_well_is_one_question(text):
     review = text.format("Điểm chấm", "Điểm phúc tra")
-    assert answered(review, "phúc tra", REVIEWED, REPEATED) == [SECOND, {}]
-    assert answered(text.format("Trường chấm", "Điểm đạt"), "Trường chấm", OWN) == [FIRST]
-    assert answered(text.format("Tự chấm", "Sau điều chỉnh"), "Sau", OWN) == [SECOND]
+    assert answered(review, "phúc tra", REVIEW_LAYER, REPEATED_LAYER) == [SECOND, {}]
+    assert answered(text.format("Trường chấm", "Điểm đạt"), "Trường chấm", OWN_LAYER) == [FIRST]
+    assert answered(text.format("Tự chấm", "Sau điều chỉnh"), "Sau", OWN_LAYER) == [SECOND]
 
 
 @each_layout
 @pytest.mark.parametrize("cell", ["#N/A", "19\u202c", "61"])
 def test_a_cell_that_cannot_be_used_stops_the_card_of_its_unit_only(text, cell):
     table = opened(text.format("Tự chấm", "Khối chấm").replace(";19", f";{cell}"))
-    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEWED)
+    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEW_LAYER)
     assert {unit: card.is_stopped for unit, card in cards.items()} == {"A": False, "B": True}
 
 
@@ -96,20 +96,23 @@ CROSSED = (
 )
 def test_a_table_about_one_unit_with_columns_of_others_is_one_question(head, unit):
     text, units = CROSSED.format(head), UNITS | {"C": "Trường Sao Mai"}
-    assert totals(opened(text), REVIEWED, units=units) == [{}]
-    assert answered(text, "trung bình", REVIEWED, REPEATED, units=units) == [{unit: 70}, {}]
-    assert answered(text, "từng đơn vị", REVIEWED, units=units) == [FIRST]
+    assert totals(opened(text), REVIEW_LAYER, units=units) == [{}]
+    assert answered(text, "trung bình", REVIEW_LAYER, REPEATED_LAYER, units=units) == [
+        {unit: 70},
+        {},
+    ]
+    assert answered(text, "từng đơn vị", REVIEW_LAYER, units=units) == [FIRST]
 
 
 def test_the_letterhead_of_a_member_is_no_question_but_a_scored_stranger_is():
-    assert totals(opened(CROSSED.format("TRƯỜNG HOA SEN|BẢNG TỔNG HỢP")), REVIEWED) == [FIRST]
-    assert totals(opened(CROSSED.format("Đơn vị được chấm: Trường Lạ")), REVIEWED) == [{}]
+    assert totals(opened(CROSSED.format("TRƯỜNG HOA SEN|BẢNG TỔNG HỢP")), REVIEW_LAYER) == [FIRST]
+    assert totals(opened(CROSSED.format("Đơn vị được chấm: Trường Lạ")), REVIEW_LAYER) == [{}]
 
 
 def test_lines_with_other_words_than_their_criteria_are_one_question_on_a_page():
     text = "Trường Hoa Sen|TT;Nội dung;Điểm tối đa;Tự chấm|I.1;Dạy thêm;60;50|I.2;Học bơi;60;30"
-    assert answered(text, "đúng", OWN) == [{"A": 80}]
-    assert totals(table := opened(text, on_page=False), OWN) == [{"A": 80}]
+    assert answered(text, "đúng", OWN_LAYER) == [{"A": 80}]
+    assert totals(table := opened(text, on_page=False), OWN_LAYER) == [{"A": 80}]
     assert not table.faults
 
 
@@ -124,23 +127,23 @@ def test_a_table_whose_totals_name_the_layers_is_a_review_and_needs_no_question(
         "TT;Đơn vị;Tổng điểm tự chấm;Dạy;Học;Tổng điểm khối chấm"
         "|1;Trường Hoa Sen;80;49;29;78|2;Trường Kim Đồng;60;39;19;58"
     )
-    assert glance_at(table.sheets, "").kind == "cluster.adjust"
-    assert totals(table, REVIEWED) == [SECOND]
-    own = read_cards(table, season_of(UNITS, ITEMS), "", REPEATED)
+    assert summarise_file(table.sheets, "").kind == "cluster.adjust"
+    assert totals(table, REVIEW_LAYER) == [SECOND]
+    own = read_cards(table, season_of(UNITS, ITEMS), "", REPEATED_LAYER)
     assert {unit: card.own_total for unit, card in own.items() if not card.lines} == FIRST
     assert not table.faults
 
 
 def test_a_command_takes_the_plain_column_with_a_warning():
     table = opened(LAYOUTS["across"].format("Năm trước", "Điểm đạt"), on_page=False)
-    assert totals(table, OWN) == [SECOND]
-    assert any(is_doubt(says) and "Năm trước" in says for says in table.remarks)
+    assert totals(table, OWN_LAYER) == [SECOND]
+    assert any(is_warning(says) and "Năm trước" in says for says in table.remarks)
 
 
 @each_layout
 def test_a_misspelt_name_is_one_question_for_both_layers(text):
     text, units = text.format("Tự chấm", "Khối chấm"), UNITS | {"B": "Trường Kim Đông"}
-    assert answered(text, "Kim Đông", REVIEWED, REPEATED, units=units) == [SECOND, FIRST]
+    assert answered(text, "Kim Đông", REVIEW_LAYER, REPEATED_LAYER, units=units) == [SECOND, FIRST]
 
 
 def test_each_card_has_the_day_of_its_own_sheet():
@@ -152,38 +155,38 @@ def test_each_card_has_the_day_of_its_own_sheet():
 def test_a_sheet_of_totals_does_not_hide_the_forms_beside_it():
     text = LAYOUTS["sheets"] + "\fTT;Đơn vị;{0};{1}|1;Trường Hoa Sen;80;78"
     table = opened(text.format("Tự chấm", "Thẩm định"))
-    assert totals(table, OWN, REVIEWED) == [FIRST, SECOND]
+    assert totals(table, OWN_LAYER, REVIEW_LAYER) == [FIRST, SECOND]
 
 
 def test_one_form_with_an_unknown_heading_is_asked_about_and_not_left_out():
     text = LAYOUTS["sheets"].format("Tự chấm", "Thẩm định").replace("Tự chấm", "Đề xuất", 1)
-    totals(table := opened(text), OWN)
+    totals(table := opened(text), OWN_LAYER)
     assert table.questions
 
 
 def test_plain_points_under_the_title_of_a_review_are_not_taken_for_a_self_score():
     text = "Trường Hoa Sen|BẢNG THẨM ĐỊNH|TT;Nội dung;Điểm|I.1;Dạy;50|I.2;Học;30"
-    assert totals(opened(text), REVIEWED, OWN) == [{"A": 80}, {}]
+    assert totals(opened(text), REVIEW_LAYER, OWN_LAYER) == [{"A": 80}, {}]
 
 
 def test_units_below_a_header_with_moved_columns_are_not_read():
     table = opened(
         "TT;Tên đơn vị;Dạy;Học|1;Trường Hoa Sen;50;30|TT;Tên đơn vị;Học;Dạy|2;Trường Kim Đồng;20;40"
     )
-    assert totals(table, OWN) == [{"A": 80}]
+    assert totals(table, OWN_LAYER) == [{"A": 80}]
     assert [fault.line for fault in table.faults] == [3]
 
 
 @pytest.mark.parametrize("label", ["Xếp thứ;;1;;2", "Total;80;78;60;58", "Grand total;80;78;60;58"])
 def test_a_row_of_ranks_or_totals_is_no_criterion(label):
     table = opened(LAYOUTS["across"].format("Tự chấm", "Khối chấm") + f"|;{label}")
-    assert totals(table, REVIEWED, REPEATED) == [SECOND, FIRST]
+    assert totals(table, REVIEW_LAYER, REPEATED_LAYER) == [SECOND, FIRST]
     assert not table.faults
 
 
 def test_a_column_of_totals_is_no_unit():
     table = opened("TT;Nội dung;Hoa Sen;Kim Đồng;Total|I.1;Dạy;50;40;90|I.2;Học;30;20;50")
-    assert totals(table, OWN) == [FIRST]
+    assert totals(table, OWN_LAYER) == [FIRST]
     assert not table.faults
 
 
@@ -202,7 +205,7 @@ def test_a_reason_in_a_review_with_units_across_goes_to_the_unit_that_it_names(c
         "TT;Nội dung;Trường Hoa Sen;;Trường Kim Đồng;;Lý do điều chỉnh"
         f"|;;Tự chấm;Khối chấm;Tự chấm;Khối chấm|I.1;Dạy;50;49;40;40;{cell}|I.2;Học;30;30;20;20"
     )
-    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEWED)
+    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEW_LAYER)
     assert [card.lines["I.1"].note for card in cards.values()] == notes
     assert not [says for says in table.remarks if "Lý do" in says]
 
@@ -229,13 +232,13 @@ def test_a_unit_may_have_its_own_column_of_reasons():
         "TT;Nội dung;Trường Hoa Sen;;Trường Kim Đồng|;;Khối chấm;Lý do;Khối chấm;Lý do"
         "|I.1;Dạy;49;Muộn;39;Sai mẫu|I.2;Học;29;;19"
     )
-    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEWED)
+    cards = read_cards(table, season_of(UNITS, ITEMS), "", REVIEW_LAYER)
     assert [card.lines["I.1"].note for card in cards.values()] == ["Muộn", "Sai mẫu"]
 
 
 def test_lines_may_have_codes_in_small_letters_and_a_total_in_english():
     table = opened("Đơn vị;Mã tiêu chí;Điểm|A;i.1;50|A;i.2;30|A;Total;80")
-    assert totals(table, OWN) == [{"A": 80}]
+    assert totals(table, OWN_LAYER) == [{"A": 80}]
     assert not table.faults
 
 

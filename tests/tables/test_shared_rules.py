@@ -6,21 +6,21 @@ from types import SimpleNamespace
 import pytest
 
 from ledger.acts.act import ACTIONS
-from ledger.importing.documents import KINDS, FilledForm, ratings, reprimands, results
+from ledger.importing.documents import FILE_KINDS, FilledForm, ratings, reprimands, results
 from ledger.importing.documents.row_limits import check_row_limits
 from ledger.importing.documents.scores import cards
 from ledger.importing.enrolment.unit_list import read_unit_list
 from ledger.importing.season_files.files import UNITS
-from ledger.importing.season_files.issued_criteria import (
+from ledger.importing.season_files.printed_criteria import (
     COLUMNS,
+    codes_lacking_column,
     criteria_rows,
-    lacking,
     read_criteria,
 )
 from ledger.tables import Answers, Sheet, SheetRow, Sheets, read_table
 from ledger.tables.answers import Preview
 from ledger.tables.overruling import apply_rulings
-from ledger.tables.scores.printed_sums import is_doubt
+from ledger.tables.scores.printed_sums import is_warning
 from ledger.tables.table import ask_for_missing, read_sheets
 from tests.tables.generated.drafts import Item
 from tests.tables.generated.verdicts import season_of
@@ -42,7 +42,7 @@ def earlier(*tables, chosen=()):
     answers = Answers(chosen=chosen, preview=Preview())
     table = read_sheets(apply_rulings(sheets(*tables), answers), results.COLUMNS, answers, {})
     ask_for_missing(table)
-    new = SimpleNamespace(take=lambda *_: True)
+    new = SimpleNamespace(add_row=lambda *_: True)
     choices = SimpleNamespace(names=lambda _: NAMES, result_list=lambda: new)
     typed = dict(results.fill(table, choices, []).typed)
     rows = [name.removesuffix("kind") for name in typed if name.endswith("kind")]
@@ -127,7 +127,7 @@ def test_a_dash_in_a_table_of_criteria_is_a_blank():
         ("", "50,00", ""),
         ("I", "50,00", ""),
     ]
-    assert (table.faults, lacking(rows, "scored_by")) == ([], ["I.1"])
+    assert (table.faults, codes_lacking_column(rows, "scored_by")) == ([], ["I.1"])
 
 
 def test_unit_year_and_decision_are_read_above_a_table():
@@ -187,7 +187,7 @@ def test_words_added_to_a_units_name_are_a_question_on_a_page_and_a_warning_in_a
     assert [fault.asked.choices[0][0] for fault in asked.faults] == ["A"]
     taken = read_proposals(listed, NAMES)
     assert [one.unit for one in taken.proposals] == ["A", "B"]
-    assert any(map(is_doubt, taken.remarks))
+    assert any(map(is_warning, taken.remarks))
 
 
 def test_an_earlier_result_of_a_part_of_a_unit_is_not_taken_for_the_units():
@@ -207,7 +207,10 @@ def in_form(kind, rows, *ends):
 @pytest.mark.parametrize(("again", "kept"), [("HTXSNV", []), ("HTTNV", ["GOOD"])])
 def test_an_organisation_with_two_levels_gets_neither(again, kept):
     rows = [("Đơn vị", "Xếp loại"), ("A", "HTTNV"), ("A", again), ("B", "HTNV")]
-    assert in_form(KINDS[ratings.OF_UNITS], rows, "level") == ([*kept, "COMPLETED"], ["A3"])
+    assert in_form(FILE_KINDS[ratings.UNIT_RATINGS_ACT], rows, "level") == (
+        [*kept, "COMPLETED"],
+        ["A3"],
+    )
 
 
 @pytest.mark.parametrize(
@@ -221,7 +224,7 @@ def test_an_organisation_with_two_levels_gets_neither(again, kept):
 )
 def test_a_reprimand_waits_as_a_whole_for_a_cell_that_cannot_be_used(spoilt):
     rows = [("Số văn bản", "Đơn vị", "Trích yếu"), *spoilt, ("46/UBND-VP", "B", "")]
-    values, faults = in_form(KINDS[reprimands.ACT], rows, "document.printed", "units")
+    values, faults = in_form(FILE_KINDS[reprimands.ACT], rows, "document.printed", "units")
     assert (values, len(faults)) == (["46/UBND-VP", "B"], 1)
 
 

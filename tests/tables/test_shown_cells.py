@@ -10,8 +10,8 @@ import pytest
 import xlsxwriter
 
 from ledger.tables import Column, Layout, open_sheets, read_table
+from ledger.tables.annotated_copy import annotate_file
 from ledger.tables.cells import a_code, a_score, a_text
-from ledger.tables.noted import with_notes
 from ledger.text.unreadable import UnreadableFile
 from tests.tables.saving import changed, container, packed
 
@@ -155,15 +155,15 @@ def test_the_copy_with_notes_is_read_like_the_original():
     table = read_table(LAYOUT, raw)
     assert [fault.cell for fault in table.faults] == ["B3", "B4", "B7"]
     assert read_table(LAYOUT, strict(raw)).faults == table.faults
-    assert not with_notes("diem.xlsx", strict(raw), table.faults).is_copy
-    again = read_table(LAYOUT, with_notes("diem.xlsx", raw, table.faults)[1])
+    assert not annotate_file("diem.xlsx", strict(raw), table.faults).is_copy
+    again = read_table(LAYOUT, annotate_file("diem.xlsx", raw, table.faults)[1])
     assert (again.rows, again.faults) == (table.rows, table.faults)
     assert [row["points"] for row in again.rows[:4]] == [-5, None, None, Decimal("240.50")]
 
 
 def test_lines_of_text_that_could_not_be_told_apart_are_faults_in_the_copy_too():
     raw = b'code,points,note\nI.1,240,5,\nI.2,"1"x,\nI.3,7,\n'
-    _, copy, _ = with_notes("diem.csv", raw, read_table(LAYOUT, raw).faults)
+    _, copy, _ = annotate_file("diem.csv", raw, read_table(LAYOUT, raw).faults)
     again = read_table(LAYOUT, copy)
     assert {fault.line for fault in again.faults} == {2, 3}
     assert [row["points"] for row in again.rows] == [None, None, 7]
@@ -173,7 +173,7 @@ def test_an_xls_with_a_package_inside_is_an_xls():
     raw = xls(last=packed({"drs/shapexml.xml": "<a/>"}))
     assert zipfile.is_zipfile(io.BytesIO(raw))
     assert column(raw)[0] == 240.5
-    assert not with_notes("bang.xls", raw, []).is_copy
+    assert not annotate_file("bang.xls", raw, []).is_copy
 
 
 @pytest.mark.parametrize(

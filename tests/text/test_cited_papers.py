@@ -149,4 +149,5 @@ def test_ten_times_the_note_takes_at_most_twelve_times_the_calls(part):
         assert len(note.mentions) == papers
         return counts["calls"]
 
-    assert calls(200) <= 12 * calls(20)
+    _, few, many = map(calls, (20, 20, 200))  # the first compiles the patterns
+    assert many <= 12 * few

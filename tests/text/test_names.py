@@ -4,7 +4,7 @@ import unicodedata
 
 import pytest
 
-from ledger.text.names import SeasonNames, suggestion, unit_in_head, unit_named
+from ledger.text.names import SeasonNames, suggest_units, unit_in_head, unit_named
 
 UNITS = {
     "A": "UBND phường Mẫu Thành",
@@ -53,7 +53,9 @@ def test_a_name_that_two_units_had_in_one_season_is_only_suggested():
         {"B": "Phường Mới", "C": "Phường Cũ"}, [("B", "Phường Cũ"), ("C", "Xã Xưa")]
     )
     assert [unit_named(name, names) for name in ("Phường Cũ", "Xã Xưa")] == [None, "C"]
-    assert suggestion("Phường Cũ", names).startswith("«Phường Cũ» (mã C) hoặc «Phường Cũ» (mã B)")
+    assert suggest_units("Phường Cũ", names).startswith(
+        "«Phường Cũ» (mã C) hoặc «Phường Cũ» (mã B)"
+    )
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,7 @@ OTHERS = [
 
 @pytest.mark.parametrize(("one", "other"), [*SAME, *OTHERS])
 def test_a_name_is_found_from_another_way_to_write_it_and_from_no_other_name(one, other):
-    found = [bool(Namesakes({"A": a}).of(b)) for a, b in ((one, other), (other, one))]
+    found = [bool(Namesakes({"A": a}).similar_to(b)) for a, b in ((one, other), (other, one))]
     assert found == [(one, other) in SAME] * 2
 
 
@@ -57,4 +57,4 @@ def test_no_name_of_an_ordinary_long_list_is_taken_for_another():
     names = [*map(" ".join, product(kinds, first, last)), *(f"Tổ dân phố {n}" for n in range(100))]
     known = Namesakes({name: name for name in names})
     assert len(names) == 600
-    assert [name for name in names if [*known.of(name)] != [name]] == []
+    assert [name for name in names if [*known.similar_to(name)] != [name]] == []

@@ -12,16 +12,17 @@ from fastapi import Form
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router, service_address
-from api.bodies import Route
+from api.bodies import StrictBodyRoute
+from api.dependencies import CurrentLedger, page_router, service_address
 from api.desk.administering.invitations import invited_page
 from api.desk.administering.roles import people_by_name
-from api.desk.hats import Hat, Worn
-from api.pages.rendering import Page, render
+from api.desk.hats import CurrentHat, Hat
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from api.sign_in.identity import Identity
 from ledger.accounts import local_accounts
 from ledger.accounts.local_accounts import LocalAccount
-from ledger.importing.enrolment.officials import Enrolled
+from ledger.importing.enrolment.officials import EnrolledPerson
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.ledger import Ledger
@@ -29,7 +30,7 @@ from ledger.questions.organising.accounts import linked_accounts, started_by_pag
 from ledger.questions.organising.directory import RoleListed, names_now
 from ledger.questions.organising.officials import official_called
 
-router = page_router("/desk/{hat}/accounts", Route)
+router = page_router("/desk/{hat}/accounts", StrictBodyRoute)
 _ONESELF_FIRST = (
     "hãy mời chính anh/chị trước: từ lời mời đầu tiên, không ai vào sổ bằng cách chọn người nữa"
 )
@@ -45,15 +46,14 @@ class AccountRow(NamedTuple):
     """Whether the person has no other way to sign in."""
 
     @property
-    def waits(self) -> bool:
+    def awaits_password(self) -> bool:
         """Return whether the person has a role and is still to set a password."""
-        return bool(self.roles) and (
-            not self.account.ready if self.account else self.needs_password
-        )
+        lacks_password = not self.account.has_password if self.account else self.needs_password
+        return bool(self.roles) and lacks_password
 
 
 @router.get("")
-def accounts(request: Request, ledger: Asked, hat: Worn) -> Response:
+def accounts(request: Request, ledger: CurrentLedger, hat: CurrentHat) -> Response:
     """Return everybody who has a role, with their accounts."""
     _require_administrator(hat)
     return _page(request, ledger, hat)
@@ -62,8 +62,8 @@ def accounts(request: Request, ledger: Asked, hat: Worn) -> Response:
 @router.post("")
 def invite(
     request: Request,
-    ledger: Asked,
-    hat: Worn,
+    ledger: CurrentLedger,
+    hat: CurrentHat,
     person: Annotated[str, Form(max_length=64)] = "",
     waiting: Annotated[str, Form(max_length=1)] = "",
     phone_lost: Annotated[list[str] | None, Form()] = None,
@@ -74,14 +74,15 @@ def invite(
     """
     _require_administrator(hat)
     identity: Identity = request.app.state.identity
-    if person != hat.actor.person and not identity.no_choice(request, ledger):
+    # No refusal means that signing in by picking a name still works; an invitation ends that.
+    if person != hat.actor.person and not identity.choice_refusal(request, ledger):
         return _page(request, ledger, hat, wrong=_ONESELF_FIRST)
     persons = [person]
     if waiting:  # never oneself, which would end the session in which the slips are printed
         persons = [
             row.person
             for row in _rows(request, ledger)
-            if row.waits and row.person != hat.actor.person
+            if row.awaits_password and row.person != hat.actor.person
         ]
     try:
         invitations = [
@@ -91,7 +92,7 @@ def invite(
     except Refused as refused:
         return _page(request, ledger, hat, wrong=refused.says)
     invitees = [
-        Enrolled(
+        EnrolledPerson(
             invitation.person,
             official_called(ledger, invitation.person, hat.actor.person),
             invitation,
@@ -137,6 +138,6 @@ def _page(request: Request, ledger: Ledger, hat: Hat, wrong: str = "") -> Respon
         names=names_now(ledger),
         rows=[row for row in _rows(request, ledger) if row.roles or row.account],
         unreadable_codes=local_accounts.with_unreadable_codes(ledger),
-        warning=local_accounts.unreachable(service_address(request)),
+        warning=local_accounts.unreachable_warning(service_address(request)),
         wrong=wrong,
     )

@@ -1,4 +1,7 @@
-"""The administrator's page of certificates and revocation lists (chứng thư)."""
+"""The administrator's page of certificates and revocation lists (chứng thư).
+
+`hat` is the signed-in person, with the organisation and role in which they are working.
+"""
 
 from collections.abc import Sequence
 from http import HTTPStatus
@@ -7,10 +10,11 @@ from starlette.background import BackgroundTask
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, page_router
-from api.desk.forms.sent import Sent, SentForm
-from api.desk.hats import Hat, Worn
-from api.pages.rendering import Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.desk.forms.submissions import Submission, SubmittedForm
+from api.desk.hats import CurrentHat, Hat
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from ledger.desk.signing.trust_list import confirm_root, remove_item, trust_lines
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
@@ -19,8 +23,8 @@ from ledger.proofs.paper_signatures.trust import (
     ENDINGS,
     NAMED_ROOTS,
     TrustItem,
-    items_in,
     items_of_folder,
+    trust_items_in,
 )
 from ledger.questions.organising.directory import names_now
 
@@ -28,36 +32,38 @@ router = page_router("/desk/{hat}/certificates")
 
 
 @router.get("")
-def show(request: Request, ledger: Asked, hat: Worn) -> Response:
+def show(request: Request, ledger: CurrentLedger, hat: CurrentHat) -> Response:
     """Return the page."""
     _require_administrator(hat)
     return _page(request, ledger, hat)
 
 
 @router.post("")
-def change(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
+def change(
+    request: Request, ledger: CurrentLedger, hat: CurrentHat, sent: SubmittedForm
+) -> Response:
     """Add files, confirm a root, or remove an item."""
     _require_administrator(hat)
     try:
-        if item_to_remove := sent.own.get("_remove"):
+        if item_to_remove := sent.controls.get("_remove"):
             remove_item(ledger, item_to_remove)
-        elif root := sent.own.get("_confirm"):
-            confirm_root(ledger, root, sent.own.get("_fingerprint", ""), hat.actor.person)
+        elif root := sent.controls.get("_confirm"):
+            confirm_root(ledger, root, sent.controls.get("_fingerprint", ""), hat.actor.person)
         else:
             ledger.certificates.add(_uploaded_items(sent), hat.actor.person)
     except Refused as refused:
         return _page(request, ledger, hat, [fault.says for fault in refused.errors])
-    recheck = BackgroundTask(ledger.certificates.read_again)
+    recheck = BackgroundTask(ledger.certificates.refresh_reports)
     success_url = f"{hat.link('/certificates')}?saved"
     return RedirectResponse(success_url, HTTPStatus.SEE_OTHER, background=recheck)
 
 
-def _uploaded_items(submission: Sent) -> list[TrustItem]:
+def _uploaded_items(submission: Submission) -> list[TrustItem]:
     items, faults = [], Faults()
     faults.check(submission.files, "hãy chọn tệp chứng thư hoặc danh sách thu hồi")
     for file in submission.files:
         try:
-            items += items_in(file.name, file.body)
+            items += trust_items_in(file.name, file.body)
         except Refused as refused:
             faults.check(None, refused.says)
     faults.refuse()

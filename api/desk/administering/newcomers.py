@@ -1,32 +1,38 @@
-"""The administrator's pages on which people are added, and roles are handed over."""
+"""The administrator's pages on which people are added, and roles are handed over.
 
-from collections.abc import Mapping
+A "hat" is the role in which the user works, and a "body" is an organisation. Inputs are named by
+row, as in `0.name`; `0.same` answers whether the newcomer is a known person with a similar name.
+The input `way` is the method of invitation, such as mail.
+"""
+
+from collections.abc import Mapping, Sequence
 from typing import Annotated
 
 from fastapi import Path
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.desk.administering.invitations import invitation_ways, invited_page
-from api.desk.forms.sent import SentForm
-from api.desk.forms.sheets import action_for
-from api.desk.hats import Hat, Worn
-from api.pages.rendering import Page, render
-from ledger.aggregates.role_binding import LEADS, Held
+from api.dependencies import CurrentLedger, page_router
+from api.desk.administering.invitations import invitation_methods, invited_page
+from api.desk.forms.sheets import permitted_action
+from api.desk.forms.submissions import SubmittedForm
+from api.desk.hats import CurrentHat, Hat
+from api.pages.current_page import Page
+from api.pages.rendering import render
+from ledger.aggregates.role_binding import LEADER_ROLES, HeldRole
 from ledger.importing.enrolment.officials import (
-    Enrolling,
+    EnrolmentPlan,
     Newcomer,
     enrol,
     hand_over,
-    places_for,
-    to_hand_over,
+    roles_to_hand_over,
+    workplace_names,
 )
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Conflict, Refused, Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.organising.accounts import is_known
+from ledger.questions.organising.accounts import is_known_person
 from ledger.questions.organising.directory import names_now, people
 from ledger.questions.organising.officials import official_called
 from ledger.tables.cells import typed_day
@@ -34,25 +40,25 @@ from ledger.tables.cells import typed_day
 router = page_router("/desk/{hat}/people")
 
 _MORE_ROWS, _MOST_ROWS = 3, 60
-_ROLES = [Role.MEMBER, *(role for role in Role if role not in {*LEADS, Role.MEMBER})]
+_ROLES = [Role.MEMBER, *(role for role in Role if role not in {*LEADER_ROLES, Role.MEMBER})]
 Person = Annotated[str, Path(max_length=64)]
 
 
 @router.get("")
-def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
+def ask(request: Request, ledger: CurrentLedger, hat: CurrentHat) -> Response:
     """Return the form for one person or many."""
-    action_for(hat, "role.grant")
+    permitted_action(hat, "role.grant")
     inputs = {f"0.{name}": request.query_params.get(name, "") for name in ("role", "body")}
     return _form(request, ledger, hat, inputs | {"from_day": viet_day(ledger.today())}, 1)
 
 
 @router.post("")
-def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
+def add(request: Request, ledger: CurrentLedger, hat: CurrentHat, sent: SubmittedForm) -> Response:
     """Record the people of the form and invite them; or return it with more rows, or its faults."""
-    action_for(hat, "role.grant")
+    permitted_action(hat, "role.grant")
     inputs = {name: value.strip() for name, value in sent.typed}
     rows = max(1, sum(f"{row_number}.name" in inputs for row_number in range(_MOST_ROWS)))
-    if sent.own.get("_do") == "more":
+    if sent.controls.get("_do") == "more":
         return _form(request, ledger, hat, inputs, min(rows + _MORE_ROWS, _MOST_ROWS))
     parts = ("name", "email", "body")
     used_rows = [
@@ -60,16 +66,11 @@ def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
         for row_number in range(rows)
         if any(inputs.get(f"{row_number}.{part}") for part in parts)
     ] or [0]
-    roles = {role.value: role for role in _ROLES}
-    newcomers = [
-        Newcomer(name, email, body, roles.get(inputs.get(f"{row_number}.role", ""), Role.MEMBER))
-        for row_number in used_rows
-        for name, email, body in [[inputs.get(f"{row_number}.{part}", "") for part in parts]]
-    ]
+    newcomers = [_newcomer_in_row(inputs, row_number) for row_number in used_rows]
     from_day = typed_day(inputs.get("from_day", ""))
     if from_day is None:
         return _form(request, ledger, hat, inputs, rows, {"from_day": "cần ngày như 31/12/2026"})
-    inviting = invitation_ways(request, ledger).inviting_for(inputs.get("way", ""))
+    inviting = invitation_methods(request, ledger).inviting_for(inputs.get("way", ""))
     try:
         namesake_choices = [inputs.get(f"{row_number}.same", "") for row_number in used_rows]
         placements, invitees = enrol(
@@ -81,15 +82,9 @@ def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
             identities=namesake_choices,
         )
     except Refused as refused:
-        faults = {}
-        for fault in refused.errors:
-            row, *field = fault.path or (None,)
-            is_in_row = isinstance(row, int) and field and field[0] != "from_day"
-            faults[f"{used_rows[int(row or 0)]}.{field[0]}" if is_in_row else "from_day"] = (
-                fault.says
-            )
-        enrolling = Enrolling(ledger, hat.actor)
-        namesakes = dict(zip(used_rows, map(enrolling.resembling, newcomers), strict=True))
+        faults = {_input_name(fault.path, used_rows): fault.says for fault in refused.errors}
+        enrolling = EnrolmentPlan(ledger, hat.actor)
+        namesakes = dict(zip(used_rows, map(enrolling.identity_choices, newcomers), strict=True))
         return _form(request, ledger, hat, inputs, rows, faults, alike=namesakes)
     says = [
         f"{newcomer.name} đã có trong sổ"
@@ -98,12 +93,25 @@ def add(request: Request, ledger: Asked, hat: Worn, sent: SentForm) -> Response:
         for newcomer, placement in zip(newcomers, placements, strict=True)
         if not placement.is_new
     ]
-    title = (
-        "Đã ghi vào sổ"
-        if any(placement.gets_role for placement in placements)
-        else "Không phải ghi thêm gì"
-    )
+    has_granted = any(placement.gets_role for placement in placements)
+    title = "Đã ghi vào sổ" if has_granted else "Không phải ghi thêm gì"
     return invited_page(request, ledger, hat, title, invitees, says)
+
+
+def _newcomer_in_row(inputs: Mapping[str, str], row_number: int) -> Newcomer:
+    name, email, body, role = (
+        inputs.get(f"{row_number}.{part}", "") for part in ("name", "email", "body", "role")
+    )
+    roles = {offered_role.value: offered_role for offered_role in _ROLES}
+    return Newcomer(name, email, body, roles.get(role, Role.MEMBER))
+
+
+def _input_name(fault_path: Sequence[object], used_rows: Sequence[int]) -> str:
+    """Return the input at which to show a fault; the date, if the fault belongs to no row."""
+    match fault_path:
+        case [int(index), field, *_] if field != "from_day":
+            return f"{used_rows[index]}.{field}"
+    return "from_day"
 
 
 def _form(
@@ -130,25 +138,29 @@ def _form(
         faults=faults or {},
         alike=alike or {},
         roles=_ROLES,
-        places=places_for(ledger),
-        ways=invitation_ways(request, ledger),
+        places=workplace_names(ledger),
+        ways=invitation_methods(request, ledger),
     )
 
 
 @router.get("/{person}/successor")
-def ask_successor(request: Request, ledger: Asked, hat: Worn, person: Person) -> Response:
+def ask_successor(
+    request: Request, ledger: CurrentLedger, hat: CurrentHat, person: Person
+) -> Response:
     """Return the form on which a person's roles are handed over."""
-    action_for(hat, "role.grant")
+    permitted_action(hat, "role.grant")
     return _handover_page(request, ledger, hat, person, {}, {})
 
 
 @router.post("/{person}/successor")
-def hand(request: Request, ledger: Asked, hat: Worn, person: Person, sent: SentForm) -> Response:
+def hand(
+    request: Request, ledger: CurrentLedger, hat: CurrentHat, person: Person, sent: SubmittedForm
+) -> Response:
     """Hand the roles over, and invite the successor if they are new."""
-    action_for(hat, "role.grant")
+    permitted_action(hat, "role.grant")
     _require_known_person(ledger, person)
     inputs = {name: value.strip() for name, value in sent.typed}
-    roles = [t.what for t in to_hand_over(ledger, person) if _checkbox_name(t.what) in inputs]
+    roles = [t.what for t in roles_to_hand_over(ledger, person) if _checkbox_name(t.what) in inputs]
     try:
         successor, invitees = hand_over(
             ledger,
@@ -158,7 +170,7 @@ def hand(request: Request, ledger: Asked, hat: Worn, person: Person, sent: SentF
             successor=inputs.get("successor", ""),
             name=inputs.get("name", ""),
             email=inputs.get("email", ""),
-            inviting=invitation_ways(request, ledger).inviting_for(inputs.get("way", "")),
+            inviting=invitation_methods(request, ledger).inviting_for(inputs.get("way", "")),
         )
     except (Refused, Conflict) as refused:
         places = ("roles", "name", "email")
@@ -167,18 +179,18 @@ def hand(request: Request, ledger: Asked, hat: Worn, person: Person, sent: SentF
             for fault in refused.errors
         }
         return _handover_page(request, ledger, hat, person, inputs, faults)
-    ledger.kept.look()
+    ledger.cache.refresh()
     old, new = (official_called(ledger, p, hat.actor.person) or p for p in (person, successor))
     says = f"{new} nhận việc và các phiếu đang nhập từ bây giờ; {old} thôi sau hôm nay."
     return invited_page(request, ledger, hat, "Đã bàn giao", invitees, [says])
 
 
-def _checkbox_name(role: Held) -> str:
+def _checkbox_name(role: HeldRole) -> str:
     return f"role.{role.body}:{role.role.value}"
 
 
 def _require_known_person(ledger: Ledger, person: str) -> None:
-    if not is_known(ledger, person):
+    if not is_known_person(ledger, person):
         raise Unknown("sổ cái không có người này")
 
 
@@ -199,9 +211,9 @@ def _handover_page(
         hat=hat,
         names=names_now(ledger),
         person=person,
-        held={_checkbox_name(term.what): term.what for term in to_hand_over(ledger, person)},
+        held={_checkbox_name(term.what): term.what for term in roles_to_hand_over(ledger, person)},
         others=[other for other in people(ledger) if other.person != person and other.roles],
         typed=inputs,
         faults=faults,
-        ways=invitation_ways(request, ledger),
+        ways=invitation_methods(request, ledger),
     )

@@ -1,4 +1,7 @@
-"""The administrator's pages on people and roles: who holds which, and what each permits."""
+"""The administrator's pages on people and roles: who holds which, and what each permits.
+
+A "hat" is the organisation and role in which the signed-in user is working.
+"""
 
 from datetime import date
 from typing import NamedTuple
@@ -6,18 +9,19 @@ from typing import NamedTuple
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.desk.forms.sheets import action_for
-from api.desk.forms.subjects import subjects
-from api.desk.hats import Worn
-from api.pages.rendering import Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.desk.forms.act_menu import act_groups
+from api.desk.forms.sheets import permitted_action
+from api.desk.hats import CurrentHat
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from ledger.acts.rights import granted_role
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.organising.directory import PersonListed, RoleListed, names_now, people
 from ledger.questions.organising.officials import official_names
-from ledger.tables.headings import plain
+from ledger.tables.headings import normalised_text
 
 router = page_router("/desk/{hat}/roles")
 
@@ -39,15 +43,16 @@ def people_by_name(ledger: Ledger) -> list[PersonListed]:
     People without a stored name come first.
     """
     words = {
-        code: plain(official.name).split() for code, official in official_names(ledger).items()
+        code: normalised_text(official.name).split()
+        for code, official in official_names(ledger).items()
     }
     return sorted(people(ledger), key=lambda person: words.get(person.person, [])[::-1])
 
 
 @router.get("")
-def people_page(request: Request, ledger: Asked, hat: Worn) -> Response:
+def people_page(request: Request, ledger: CurrentLedger, hat: CurrentHat) -> Response:
     """Return everybody with the roles that they have today or later, and the roles to be given."""
-    action_for(hat, "role.grant")
+    permitted_action(hat, "role.grant")
     today = ledger.today()
     return render(
         request,
@@ -65,20 +70,20 @@ def people_page(request: Request, ledger: Asked, hat: Worn) -> Response:
 
 
 @router.get("/{role}")
-def role_page(request: Request, ledger: Asked, hat: Worn, role: Role) -> Response:
+def role_page(request: Request, ledger: CurrentLedger, hat: CurrentHat, role: Role) -> Response:
     """Return what a role opens and who has it, before it is given to somebody."""
-    action_for(hat, "role.grant")
+    permitted_action(hat, "role.grant")
     today = ledger.today()
     return render(
         request,
         "desk/role.html",
-        Page(role.called(rules_at_hand(ledger).names)),
+        Page(role.called(rules_for_wording(ledger).names)),
         hat=hat,
         names=names_now(ledger),
         role=role,
-        opens=subjects(role, scopes=hat.scopes),
+        opens=act_groups(role, scopes=hat.scopes),
         led={
-            lead: subjects(lead, scopes=hat.scopes)
+            lead: act_groups(lead, scopes=hat.scopes)
             for lead in Role
             if granted_role(lead) is role and lead is not role
         },

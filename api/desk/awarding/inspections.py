@@ -1,12 +1,16 @@
-"""The inspectorate's page: inspections opened, concluded and remedied, and whom they defer."""
+"""The inspectorate's page: a season's inspections, and the units whose awards they defer.
+
+A `hat` is the role in which the signed-in person is acting.
+"""
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, page_router
-from api.desk.forms.sheets import action_for
-from api.desk.hats import Worn
-from api.pages.rendering import Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.desk.forms.sheets import permitted_action
+from api.desk.hats import CurrentHat
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from ledger.aggregates.conduct.terms import INSPECTIONS
 from ledger.kernel.code_names import names_of
 from ledger.kernel.values import Code
@@ -24,15 +28,15 @@ _NEXT = {
 
 
 @router.get("/inspections")
-def latest(hat: Worn) -> Response:
+def latest(hat: CurrentHat) -> Response:
     """Lead to the inspections of the running season."""
     return RedirectResponse(hat.in_season("/inspections"), 303)
 
 
 @router.get("/seasons/{season}/inspections")
-def page(request: Request, ledger: Asked, hat: Worn, season: Code) -> Response:
+def page(request: Request, ledger: CurrentLedger, hat: CurrentHat, season: Code) -> Response:
     """Return the inspections of a season, each with the form that it waits for."""
-    action_for(hat, "conduct.open-inspection")
+    permitted_action(hat, "conduct.open-inspection")
     rows = inspections(ledger, season)
     names = names_in_season(ledger, season, None, None)
     return render(

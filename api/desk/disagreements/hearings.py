@@ -3,7 +3,7 @@
 It embeds the forms of the ballot and decision commands («acts»). They post to the same URL
 as the stand-alone forms, so they are stored, checked and recorded in the same way. The
 `matter` is the dispute's summary, and the `stake` is the awards that depend on its outcome.
-A «hat» is a role of the user; it `may` submit a command itself, or `enters` it for somebody
+A «hat» is a role of the user; it `may` submit a command itself, or `may_enter` it for somebody
 else. A reprimand (a `paper`) is an official document that costs a unit points.
 """
 
@@ -11,27 +11,33 @@ from collections.abc import Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import cache, partial
-from typing import Annotated
+from typing import Annotated, Any
 
 from fastapi import Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, By, page_router
-from api.desk.disagreements.hearing_stands import cautions, motion_of, option_of
-from api.desk.disagreements.onward import BALLOT, DECISION, next_matter, steps_of
+from api.dependencies import By, CurrentLedger, page_router
+from api.desk.disagreements.hearing_cautions import cautions, motion_of, option_of
+from api.desk.disagreements.next_steps import BALLOT, DECISION, dispute_step_links, next_agenda_link
 from api.desk.disagreements.stake_chart import stake_chart
-from api.desk.forms.on_page import PAGES, WITH_FIELDS, reopen_form
+from api.desk.forms.embedded_forms import EMBEDDING_PAGES, PAGES_WITH_FIELDS, reopen_form
 from api.desk.hats import Hat
-from api.pages.rendering import CutAsked, Page, called, render
+from api.pages.current_page import Page
+from api.pages.filters import called
+from api.pages.rendering import CutAsked, render
 from api.pages.short_names import short_names
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.dispute import Dispute, DisputeStage
 from ledger.aggregates.dispute.terms import OUTCOMES, Opinion
 from ledger.desk.forms.choices import ChoiceGroup, Choices
 from ledger.desk.forms.fields import draw_fields, with_file_needed
-from ledger.desk.forms.form_fields import Filled, FormField
-from ledger.desk.forms.reprimand_fields import asked_together, of_raise, whose_points
+from ledger.desk.forms.form_fields import FormField, FormInput
+from ledger.desk.forms.reprimand_fields import (
+    raise_explanation_fields,
+    reprimand_checkboxes,
+    under_reprimand_question,
+)
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import names_of
@@ -42,30 +48,34 @@ from ledger.projections.reprimand_citations import cites
 from ledger.questions.disagreements.dispute import voided_steps
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, hearing_sheet
 from ledger.questions.disagreements.roll_call import member_names, present_at
-from ledger.questions.disagreements.stake_words import answer_of, at_figure, question_of
+from ledger.questions.disagreements.stake_words import (
+    describe_winner_at,
+    stake_answer,
+    stake_question,
+)
 from ledger.questions.inspecting.attribution import objections_at
 from ledger.questions.organising.directory import (
     NamesView,
     names_in_season,
     standing_bodies,
 )
-from ledger.questions.organising.persons import seer
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.persons import name_access_of
+from ledger.questions.organising.present_roles import work_context
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
-from ledger.rulebook.unitemised import ITEMISES
+from ledger.rulebook.unitemised import ITEMISES_OPTIONS
 
 router = page_router()
 
-_AGAIN = "/seasons/{season}/disputes/{dispute}/hearing"
-PAGES.update({BALLOT: f"{_AGAIN}#ballot", DECISION: f"{_AGAIN}#decide"})
-WITH_FIELDS.update((BALLOT, DECISION))
+_HEARING_PATH = "/seasons/{season}/disputes/{dispute}/hearing"
+EMBEDDING_PAGES.update({BALLOT: f"{_HEARING_PATH}#ballot", DECISION: f"{_HEARING_PATH}#decide"})
+PAGES_WITH_FIELDS.update((BALLOT, DECISION))
 
 
 @router.get("/seasons/{season}/disputes/{dispute}/hearing")
 def hearing_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     caller: By,
     season: Code,
     dispute: Code,
@@ -83,7 +93,7 @@ def hearing_page(
     now = cut.as_of is None and cut.valid_on is None
     path = f"/seasons/{season}/disputes"
     hats = {
-        act: _hat(ledger, caller.person, act, answer.council) if now and possible else None
+        act: _council_hat(ledger, caller.person, act, answer.council) if now and possible else None
         for act, possible in ((BALLOT, answer.votable), (DECISION, answer.decidable))
     }
     vote, decision = (reopen_form(ledger, hats[act], act, request) for act in (BALLOT, DECISION))
@@ -94,7 +104,7 @@ def hearing_page(
         (session for session in answer.sessions if session.code == meeting), answer.session
     )
     is_sitting = bool(sitting and (sitting.code == meeting or sitting.held_on == ledger.today()))
-    viewer = seer(ledger, caller.person, ledger.today())
+    viewer = name_access_of(ledger, caller.person, ledger.today())
     voter = hats[BALLOT]
     last_ballot = answer.ballot if answer.matter.voted else None
     until = Cut(answer.as_of.position, answer.valid_on)
@@ -102,9 +112,9 @@ def hearing_page(
         position for objection in objections_at(ledger, until) for position in objection.events
     }
     in_cluster = [peer.unit for peer in answer.peers or answer.standings] or answer.stake.units
-    clerk = _hat(ledger, caller.person, "dispute.notify", answer.council) if now else None
+    clerk = _council_hat(ledger, caller.person, "dispute.notify", answer.council) if now else None
     steps, for_others = (
-        steps_of(ledger, caller.person, clerk, season, answer.matter) if now else ([], [])
+        dispute_step_links(ledger, caller.person, clerk, season, answer.matter) if now else ([], [])
     )
     return render(
         request,
@@ -121,10 +131,10 @@ def hearing_page(
         voters=cache(partial(member_names, ledger, season, viewer, Cut(answer.as_of.position))),
         opinions=names_of(Opinion),
         short=NamesView({**names, **short_names(in_cluster, names)}, {}),
-        question=question_of(answer),
-        stake_answer=answer_of(answer),
+        question=stake_question(answer),
+        stake_answer=stake_answer(answer),
         chart=stake_chart(answer),
-        at_figure=partial(at_figure, answer.stake),
+        at_figure=partial(describe_winner_at, answer.stake),
         outcomes=_outcomes(answer),
         voided=voided_steps(ledger, Dispute.stream_id(season, dispute), until, contested_positions),
         motion=motion,
@@ -135,34 +145,44 @@ def hearing_page(
         sitting_present=present_at(ledger, season, sitting.code) if sitting else (),
         ticked={
             vote.value(f"votes.{row}.member"): vote.value(f"votes.{row}.opinion")
-            for row in vote.rows("votes")
+            for row in vote.row_numbers("votes")
         },
         named_session=meeting if is_sitting else "",
         onward=voter
         and last_ballot
-        and next_matter(ledger, voter, season, dispute, last_ballot.meeting, names),
+        and next_agenda_link(ledger, voter, season, dispute, last_ballot.meeting, names),
         tried=tried,
         decides_now="decide" in request.query_params,
         fault=fault,
         steps=[*steps, *_direct_decision_link(hats[DECISION], answer)],
         for_others=for_others,
-        voting=hats[BALLOT],
-        deciding=hats[DECISION],
-        typed={BALLOT: vote, DECISION: decision},
-        labels={
+        voting=voter,
+        **_forms_context(ledger, answer, vote, decision, hats[DECISION]),
+    )
+
+
+def _forms_context(
+    ledger: Ledger, answer: HearingSheet, vote: FormInput, decision: FormInput, decider: Hat | None
+) -> dict[str, Any]:
+    """Return the template variables of the two embedded forms: the ballot and the decision."""
+    return {
+        "deciding": decider,
+        "typed": {BALLOT: vote, DECISION: decision},
+        "labels": {
             field.name: field.label
             for act, form_data in ((BALLOT, vote), (DECISION, decision))
-            for field in (draw_fields(ACTIONS[act].body, form_data) if form_data.faults else ())
+            if form_data.faults
+            for field in draw_fields(ACTIONS[act].body, form_data)
         },
-        ballot_fields=tuple(
-            field.within("ballot") for field in _fields(BALLOT, vote, "document", "dissent")
+        "ballot_fields": tuple(
+            field.in_form("ballot") for field in _fields(BALLOT, vote, "document", "dissent")
         ),
-        ballot_day=tuple(field.within("ballot") for field in _fields(BALLOT, vote, "on")),
-        decision_fields=_decision_fields(answer, decision, hats[DECISION]),
-        paper_fields=_reprimand_fields(ledger, answer, decision, hats[DECISION]),
-        itemises_fields=_itemises_fields(ledger, answer, decision, hats[DECISION]),
-        outcome_fields=_outcome_fields(ledger, answer, decision, hats[DECISION]),
-    )
+        "ballot_day": tuple(field.in_form("ballot") for field in _fields(BALLOT, vote, "on")),
+        "decision_fields": _decision_fields(answer, decision, decider),
+        "paper_fields": _reprimand_fields(ledger, answer, decision, decider),
+        "itemises_fields": _itemises_fields(ledger, answer, decision, decider),
+        "outcome_fields": _outcome_fields(ledger, answer, decision, decider),
+    }
 
 
 def _reprimands(ledger: Ledger, answer: HearingSheet) -> Sequence[ReprimandTold]:
@@ -180,7 +200,7 @@ def _direct_decision_link(hat: Hat | None, answer: HearingSheet) -> list[tuple[s
     if hat is None or answer.matter.stage != DisputeStage.RAISED:
         return []
     says = ("" if hat.may(DECISION) else "Ghi thay: ") + ACTIONS[DECISION].says
-    return [(says, hat.form_of(DECISION, season=answer.season, dispute=answer.dispute))]
+    return [(says, hat.form_url(DECISION, season=answer.season, dispute=answer.dispute))]
 
 
 def _parse_points(text: str) -> tuple[Decimal | None, str | None]:
@@ -193,7 +213,7 @@ def _parse_points(text: str) -> tuple[Decimal | None, str | None]:
         return None, answer.says
 
 
-def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
+def _council_hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
     """Return the role in which a person may submit a command for a council today, or None."""
     today = ledger.today()
     bodies = {
@@ -202,11 +222,11 @@ def _hat(ledger: Ledger, person: str, act: str, council: str) -> Hat | None:
     }
     hats = [
         Hat(role.actor(person))
-        for role in at_work(ledger, person, today).roles
+        for role in work_context(ledger, person, today).roles
         if bodies.get(role.role) == role.body
     ]
     direct_hat = next((hat for hat in hats if hat.may(act)), None)
-    return direct_hat or next((hat for hat in hats if hat.enters(act)), None)
+    return direct_hat or next((hat for hat in hats if hat.may_enter(act)), None)
 
 
 def _outcomes(answer: HearingSheet) -> dict[str, str]:
@@ -215,7 +235,7 @@ def _outcomes(answer: HearingSheet) -> dict[str, str]:
 
 
 def _outcome_fields(
-    ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
+    ledger: Ledger, answer: HearingSheet, form_data: FormInput, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the outcome field, preset to the motion voted on.
 
@@ -223,7 +243,7 @@ def _outcome_fields(
     """
     motion = answer.ballot.motion if answer.ballot and answer.matter.voted else None
     if not form_data.typed and motion and motion.outcome and motion.outcome in _outcomes(answer):
-        form_data = Filled([("outcome", motion.outcome)])
+        form_data = FormInput([("outcome", motion.outcome)])
     [outcome] = _fields(DECISION, form_data, "outcome")
     labels = {code: name for code, name in outcome.choices.items() if code in _outcomes(answer)}
     by_order = {"": "theo thứ tự xét ở dưới"} if answer.tied else {}
@@ -237,7 +257,7 @@ def _outcome_fields(
 
 
 def _decision_fields(
-    answer: HearingSheet, form_data: Filled, hat: Hat | None
+    answer: HearingSheet, form_data: FormInput, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the fields of a decision; whoever enters it for the council adds the signed copy."""
     reasons, *others = _fields(DECISION, form_data, "reasons", "document", "on")
@@ -249,15 +269,15 @@ def _decision_fields(
 
 
 def _itemises_fields(
-    ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
+    ledger: Ledger, answer: HearingSheet, form_data: FormInput, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the field that asks if the decided points are already part of a stated subtotal."""
     if hat is None or not answer.unitemised:
         return ()
     unit, name = answer.matter.unit or "", "effects.0.itemises"
     choices = Choices(ledger, hat.actor, ACTIONS[DECISION], {"season": answer.season, "unit": unit})
-    asks = choices.itemising(unit, answer.matter.criterion or "")
-    answers = ChoiceGroup("", ITEMISES)
+    asks = choices.itemising_question(unit, answer.matter.criterion or "")
+    answers = ChoiceGroup("", ITEMISES_OPTIONS)
     return (
         FormField(
             name, "radio", asks, value=form_data.value(name), groups=(answers,), sometimes=True
@@ -266,7 +286,7 @@ def _itemises_fields(
 
 
 def _reprimand_fields(
-    ledger: Ledger, answer: HearingSheet, form_data: Filled, hat: Hat | None
+    ledger: Ledger, answer: HearingSheet, form_data: FormInput, hat: Hat | None
 ) -> tuple[FormField, ...]:
     """Return the fields that say which reprimands a decision's change of points is for."""
     unit, line = answer.matter.unit, answer.matter.criterion or ""
@@ -280,9 +300,9 @@ def _reprimand_fields(
     others["withdrawals"] = replace(
         others["withdrawals"], value="", values=tuple(form_data.typed.get("withdrawals", ()))
     )
-    ticks = whose_points(papers, form_data, criterion=line, with_unit=True, likely=likely)
-    raise_fields = [*of_raise(others, papers, line)]
-    return asked_together(
+    ticks = reprimand_checkboxes(papers, form_data, criterion=line, with_unit=True, likely=likely)
+    raise_fields = [*raise_explanation_fields(others, papers, line)]
+    return under_reprimand_question(
         [*ticks, *raise_fields, *([others["unreferred"]] if raise_fields else ())]
     )
 
@@ -308,7 +328,7 @@ def _asked_to_deduct(answer: HearingSheet, papers: Sequence[ReprimandTold]) -> l
     return cited_papers or [paper for paper in open_papers if paper.forwarded == matter.fact_at]
 
 
-def _fields(act: str, form_data: Filled, *names: str) -> tuple[FormField, ...]:
+def _fields(act: str, form_data: FormInput, *names: str) -> tuple[FormField, ...]:
     """Return some fields of an act's form, in this order."""
     fields = {field.name: field for field in draw_fields(ACTIONS[act].body, form_data)}
     return tuple(fields[name] for name in names)

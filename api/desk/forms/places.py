@@ -12,29 +12,30 @@ from typing import get_args
 
 from pydantic import BaseModel
 
-from api.desk.forms.sent import PLACE
-from api.pages.rendering import ENVIRONMENT, called
+from api.desk.forms.submissions import PLACE
+from api.pages.filters import called
+from api.pages.rendering import ENVIRONMENT
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.awarding.results import ResultLine
 from ledger.acts.guard import MATTERS
+from ledger.acts.scoring.bulk_commands import ScoredLine
 from ledger.acts.scoring.verification import VerifiedLine
-from ledger.acts.scoring.whole_cluster import ScoredLine
-from ledger.aggregates.meeting.terms import member_called
-from ledger.aggregates.reprimand import batch_named
+from ledger.aggregates.meeting.terms import anonymous_member_label
+from ledger.aggregates.reprimand import batch_label
 from ledger.desk.drafts.forms import Form
 from ledger.desk.forms.choices import WITHIN_UNIT, ChoiceGroup, Choices
-from ledger.desk.forms.days import with_day_explained
-from ledger.desk.forms.form_fields import Filled, FormField
+from ledger.desk.forms.effective_dates import with_day_explained
+from ledger.desk.forms.form_fields import FormField, FormInput
 from ledger.kernel.actors import Actor
-from ledger.kernel.fields import NEW_CODE, Called, CodeOf, marks_in, marks_of, plain
+from ledger.kernel.fields import NEW_CODE, Called, CodeOf, bare_type, marks_in, marks_of
 from ledger.ledger import Ledger
 from ledger.questions.scoring.awaited_scores import stages_in
 
 NEW = "new."
 """The name prefix of the field for the code of something that the command will create."""
-_FIRST = frozenset({"season", "council", "cluster", "unit", "body", "organisation", "person"})
+_INDEPENDENT = frozenset({"season", "council", "cluster", "unit", "body", "organisation", "person"})
 """The parameters that can be asked for while earlier ones are still unanswered."""
-_GO_ON = frozenset({"meeting.hold"})
+_CONTINUING_ACTS = frozenset({"meeting.hold"})
 """Commands that usually continue something that exists, though they can create a new one."""
 _LABELS = {
     "batch": "Đợt văn bản",
@@ -56,7 +57,7 @@ _LABELS = {
 
 def unfillable(fields: Iterable[FormField]) -> dict[str, Action | None]:
     """Map each required list field without options, by label, to the command that creates one."""
-    return {field.label: _maker(field.names) for field in _without_choice(fields)}
+    return {field.label: _creating_action(field.names) for field in _without_choice(fields)}
 
 
 def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
@@ -72,14 +73,14 @@ def _without_choice(fields: Iterable[FormField]) -> Iterator[FormField]:
             yield from _without_choice(part for row in form_field.rows for part in row.fields)
 
 
-def _maker(kinds: Iterable[str]) -> Action | None:
+def _creating_action(kinds: Iterable[str]) -> Action | None:
     """Return the command that creates a thing of the first of `kinds`, or None if there is none."""
     first = next(iter(kinds), "")
     return next((action for action in ACTIONS.values() if first in action.offer.creates), None)
 
 
 ENVIRONMENT.globals.update(
-    unfillable=unfillable, maker_of=_maker, with_day_explained=with_day_explained
+    unfillable=unfillable, maker_of=_creating_action, with_day_explained=with_day_explained
 )
 
 
@@ -88,17 +89,17 @@ class Place:
     """A command's path parameters: those chosen so far, and those still missing."""
 
     codes: dict[str, str] = field(default_factory=dict)
-    named: list[tuple[str, str]] = field(default_factory=list)
+    chosen_labels: list[tuple[str, str]] = field(default_factory=list)
     """What is chosen, as (label, name)."""
-    asked: list[FormField] = field(default_factory=list)
+    fields_to_ask: list[FormField] = field(default_factory=list)
     """What is still to be chosen."""
-    lacking: list[str] = field(default_factory=list)
+    unavailable: list[str] = field(default_factory=list)
     """The labels of parameters for which the ledger has nothing to choose yet."""
-    made_by: Action | None = None
+    creating_action: Action | None = None
     """The command that creates the lacking thing."""
 
 
-def lacking(action: Action, absent: Container[str]) -> str:
+def missing_subject_message(action: Action, absent: Container[str]) -> str:
     """Return a message if a command needs a kind of thing that is `absent`; otherwise ""."""
     for name in action.parameters:
         new = NEW_CODE in marks_in(action.hints[name], object)
@@ -118,24 +119,20 @@ def choose_place(
 ) -> Place:
     """Resolve a command's subject from URL parameters, applying defaults and listing what to ask.
 
-    `again` asks for everything once more. `whole` does not narrow a command with many lines to
-    one unit.
+    `again` asks for everything once more. `whole` resolves only the path parameters, and not the
+    unit, criterion or batch in the body that is otherwise chosen first.
     """
     place = Place(
-        {n: code for n, code in entered_at(parameters).items() if n not in action.parameters}
+        {n: code for n, code in on_behalf_place(parameters).items() if n not in action.parameters}
     )
     for name in (*action.parameters, *(() if whole else _fields_chosen_first(action))):
-        if name not in _FIRST and place.asked:
+        if name not in _INDEPENDENT and place.fields_to_ask:
             break  # it depends on what is still asked
         choices = Choices(ledger, actor, action, place.codes)
-        part = _Part(name, action, choices, ledger.today())
+        part = _PlaceParameter(name, action, choices, ledger.today())
         names, code = part.names, parameters.get(name) or parameters.get(f"{NEW}{name}", "")
-        if (
-            name == "cluster"
-            and not code
-            and (unit := parameters.get("unit"))
-            and "season" in place.codes
-        ):
+        unit = parameters.get("unit")
+        if name == "cluster" and not code and unit and "season" in place.codes:
             reckoning, season = ledger.reckoning(), place.codes["season"]
             code = next(
                 (cluster for cluster in names if unit in stages_in(reckoning, season, cluster)), ""
@@ -143,56 +140,46 @@ def choose_place(
         if part.is_batch and code:
             code = choices.free_batch(code)
         if not names and not part.is_new:
-            place.lacking.append(part.label)
-            place.made_by = _maker([name])
+            place.unavailable.append(part.label)
+            place.creating_action = _creating_action([name])
             break
         is_valid = code in names or (part.is_new and bool(code))
-        only = "" if code and name in MATTERS else part.only  # never another than was named
-        proposal = code if is_valid else only or ("" if names else part.proposed)
+        only = "" if code and name in MATTERS else part.only_code  # never another than was named
+        proposal = code if is_valid else only or ("" if names else part.proposed_code)
         if again or not (is_valid or proposal):
             if names:
-                place.asked.append(part.field(proposal or part.likely))
-            place.asked.extend(part.new_field(parameters.get(f"{NEW}{name}", "")))
+                place.fields_to_ask.append(part.field(proposal or part.likely_code))
+            place.fields_to_ask.extend(part.new_field(parameters.get(f"{NEW}{name}", "")))
         if proposal:
             place.codes[name] = proposal
         is_first_group = name == "group" and not names  # its code tells the reader nothing
         # The form's month decides which batch it becomes.
         if proposal and not (part.is_batch or is_first_group):
-            default_name = group_named(proposal) if name == "group" else batch_named(proposal)
-            display_name = names.get(proposal) or default_name
-            # «Năm thi đua: 2024», not «Năm thi đua: Năm thi đua 2024»
-            place.named.append(
-                (
-                    part.label,
-                    display_name.removeprefix(f"{part.label} ")
-                    if name == "season"
-                    else display_name,
-                )
-            )
+            place.chosen_labels.append((part.label, part.name_of(proposal)))
     return place
 
 
 def place_field(name: str, action: Action, choices: Choices, code: str) -> FormField:
     """Return a drop-down field with which a form can change one of its path parameters."""
-    part = _Part(name, action, choices, choices.today)
+    part = _PlaceParameter(name, action, choices, choices.today)
     return FormField(
         PLACE + name, "select", part.label, required=True, value=code, groups=part.groups
     )
 
 
-def entered_at(values: Mapping[str, str]) -> dict[str, str]:
+def on_behalf_place(values: Mapping[str, str]) -> dict[str, str]:
     """Return the `on_behalf_of` and `cluster` values of a form entered for somebody else."""
     names = ("on_behalf_of", "cluster") if values.get("on_behalf_of") else ()
     return {name: values[name] for name in names if values.get(name)}
 
 
 def _fields_chosen_first(action: Action) -> tuple[str, ...]:
-    """Return fields of the body that are chosen first, since the form shows what they have now."""
+    """Return the body fields to choose before the form opens, since it shows their current data."""
     fields = action.body.model_fields
-    if {"criterion", "seen"} <= fields.keys():
+    if {"criterion", "seen"} <= fields.keys():  # `seen` is the current value that the author saw
         return ("criterion", "batch") if "batch" in fields else ("criterion",)
     if "unit" not in action.parameters and (lines := fields.get("lines")):
-        item = plain((get_args(plain(lines.annotation)) or (None,))[0])
+        item = bare_type((get_args(bare_type(lines.annotation)) or (None,))[0])
         if item in {ScoredLine, ResultLine, VerifiedLine}:
             return ()  # the form has rows for many units
         if isinstance(item, type) and issubclass(item, BaseModel) and "unit" in item.model_fields:
@@ -200,14 +187,12 @@ def _fields_chosen_first(action: Action) -> tuple[str, ...]:
     return ()
 
 
-def about_one(action: Action, form_data: Filled) -> dict[str, str]:
+def single_subjects(action: Action, form_data: FormInput) -> dict[str, str]:
     """Return the unit, criterion or batch in a form's body, for each that has a single value."""
     subjects = {}
     for name in _fields_chosen_first(action):
-        ends = f".{name}"
-        values = {form_data.value(n) for n in form_data.typed if n == name or n.endswith(ends)} - {
-            ""
-        }
+        inputs = (path for path in form_data.typed if path.rpartition(".")[2] == name)
+        values = {form_data.value(path) for path in inputs} - {""}
         if len(values) == 1:
             subjects[name] = values.pop()
     return subjects
@@ -223,14 +208,14 @@ def describe_place(
         is_only_group = name == "group" and not choices.names("group").keys() - {code}
         # A meeting that begins with the act has only a code yet, which the desk made.
         is_new_meeting = (
-            name == "meeting" and action.name in _GO_ON and names.get(code, code) == code
+            name == "meeting" and action.name in _CONTINUING_ACTS and names.get(code, code) == code
         )
         if not (is_only_group or is_new_meeting):
             parts.append((_label(name, action), _display_name(name, code, names, choices)))
     return parts
 
 
-def about(
+def form_subject_text(
     ledger: Ledger, actor: Actor, form: Form, names: Mapping[str, str], season: str | None = None
 ) -> str:
     """Return text that distinguishes a form from others of its command, such as month or unit.
@@ -249,12 +234,12 @@ def about(
 def _display_name(name: str, code: str, names: Mapping[str, str], choices: Choices) -> str:
     """Return the name to show for the code in a path parameter."""
     if name == "batch":
-        return batch_named(code)
+        return batch_label(code)
     if name == "group":
         return group_named(code)
     if name in WITHIN_UNIT or name in {"person", "organisation"}:
-        matches = (g.names[code] for g in choices.of(name) if code in g.names)
-        return next(matches, member_called(code) or code)
+        matches = (g.names[code] for g in choices.options(name) if code in g.names)
+        return next(matches, anonymous_member_label(code) or code)
     if name in {"dispute", "complaint"} and (display_name := choices.names(name).get(code)):
         return f"{display_name}, số {code}"
     return called(code, names)
@@ -281,16 +266,12 @@ def _label(name: str, action: Action) -> str:
 def _marks(name: str, action: Action) -> list[object]:
     """Return the annotations of a command's parameter or body field."""
     body = action.body.model_fields
-    return [
-        *(
-            marks_of(body[name], object)
-            if name in body
-            else marks_in(action.hints.get(name), object)
-        )
-    ]
+    if name in body:
+        return [*marks_of(body[name], object)]
+    return [*marks_in(action.hints.get(name), object)]
 
 
-class _Part:
+class _PlaceParameter:
     """One parameter of a place, with its label, its options and its default."""
 
     def __init__(self, name: str, action: Action, choices: Choices, today: date) -> None:
@@ -300,26 +281,34 @@ class _Part:
         self.label = _label(name, action)
         self.is_new = NEW_CODE in marks
         kinds = next((m.kinds for m in marks if isinstance(m, CodeOf)), (name,))
-        self.groups = choices.of(*kinds)
+        self.groups = choices.options(*kinds)
         self.is_batch = self.is_new and name == "batch"
         """Whether it is a new batch of documents."""
         if self.is_batch:
             self.groups = ()  # a batch is forwarded once; a second one of a month is another batch
         self.names = {code: label for group in self.groups for code, label in group.names.items()}
-        self.only = ""
+        self.only_code = ""
         """The code to use without asking: the only option, or the only open season."""
         if not self.is_new and len(self.names) == 1:
-            self.only = next(iter(self.names))
+            self.only_code = next(iter(self.names))
         elif name == "season":
-            self.only = choices.open_season
-        self.proposed = choices.new_code(name, today) if self.is_new else ""
+            self.only_code = choices.open_season
+        self.proposed_code = choices.new_code(name, today) if self.is_new else ""
         if name == "group" and not self.names:  # units keep the groups of last year
-            self.proposed = choices.group_before or self.proposed
-        self.likely = next(iter(self.names), "") if action.name in _GO_ON else ""
+            self.proposed_code = choices.last_years_group or self.proposed_code
+        self.likely_code = next(iter(self.names), "") if action.name in _CONTINUING_ACTS else ""
+
+    def name_of(self, code: str) -> str:
+        """Return the name to show beside the label once `code` is chosen."""
+        default_name = group_named(code) if self.name == "group" else batch_label(code)
+        display_name = self.names.get(code) or default_name
+        if self.name == "season":  # «Năm thi đua: 2024», not «Năm thi đua: Năm thi đua 2024»
+            return display_name.removeprefix(f"{self.label} ")
+        return display_name
 
     def field(self, value: str) -> FormField:
         """Return the field in which it is chosen."""
-        groups = self._choices.open_to_act(self.name, self.groups)
+        groups = self._choices.filter_ready(self.name, self.groups)
         if self.is_new:
             groups = (ChoiceGroup("", {"": "Chưa có trong sổ: lập mới"}), *groups)
         return FormField(self.name, "select", self.label, required=True, value=value, groups=groups)
@@ -332,6 +321,6 @@ class _Part:
         return (
             FormField(
                 f"{NEW}{self.name}", "line", f"{self.label}: mã mới", hint, required=True,
-                value=value or self.proposed, seldom=self.name != "person",
+                value=value or self.proposed_code, seldom=self.name != "person",
             ),
         )  # fmt: skip

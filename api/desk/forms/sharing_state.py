@@ -11,7 +11,7 @@ from ledger.ledger import Ledger
 def sharing_state(ledger: Ledger, form: Form) -> dict[str, Any]:
     """Return template variables: conflicting edits, a new page id, and the last save shown."""
     return {
-        "twice": shared.typed_twice(ledger, form) if form.id else [],
+        "twice": shared.edit_conflicts(ledger, form) if form.id else [],
         "page_id": token_hex(8),
-        "seen": shared.saves(ledger, form) if form.id else 0,
+        "seen": shared.last_save_number(ledger, form) if form.id else 0,
     }

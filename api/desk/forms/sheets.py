@@ -1,7 +1,8 @@
 """Sheets (bảng): hand-made pages with many rows, for the commands that fill most of a season.
 
 Any other command has a slip, a form generated from its model. A sheet is submitted, checked and
-recorded in the same way; it only shows its form beside what the ledger knows.
+recorded in the same way; it only shows its form beside what the ledger knows. A `hat` is the user's
+current role, `place` holds a command's path parameters, and `Typed` is a form's raw input.
 """
 
 from collections.abc import Callable, Mapping
@@ -15,39 +16,39 @@ from ledger.acts.act import ACTIONS, Action
 from ledger.desk.drafts import shared, uploads
 from ledger.desk.drafts.forms import Form, Typed
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.form_fields import Filled
-from ledger.desk.forms.proposals import propose_fields
+from ledger.desk.forms.form_fields import FormInput
+from ledger.desk.forms.prefill import prefill_fields
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
-from ledger.questions.organising.leadership import term_ahead
+from ledger.questions.organising.leadership import future_term_note
 
 
 class ActSheet(NamedTuple):
     """A command's hand-made page: its path below the role's URL, and the function that draws it."""
 
     path: str
-    draw: Callable[[Request, Ledger, Hat, Form, Filled], Response]
-    cleaned: Callable[[Typed], Typed] = list
+    draw: Callable[[Request, Ledger, Hat, Form, FormInput], Response]
+    normalise: Callable[[Typed], Typed] = list
     """Normalises submitted values before they are stored, such as by dropping unchanged rows."""
-    begin: Callable[[Ledger, Actor, Mapping[str, str]], Typed] | None = None
+    initial_values: Callable[[Ledger, Actor, Mapping[str, str]], Typed] | None = None
     """Returns a new form's initial values; if None, they are proposed as for a slip."""
     verbatim: tuple[str, ...] = ()
     """Fields that the sheet writes itself; they reach the act with their spaces and line ends."""
 
 
-OPEN = "open:"
+OPEN_CRITERION = "open:"
 """Begins the value of a button that saves the sheet and opens another criterion."""
 SHEETS: dict[str, ActSheet] = {}
 """The sheets by command name. Each sheet's module registers itself here when imported."""
 
 
-def action_for(hat: Hat, act: str) -> Action:
+def permitted_action(hat: Hat, act: str) -> Action:
     """Return a command's definition. Raises NotAllowed if this role may not submit it."""
     action = ACTIONS[act]
     if not hat.rights(act):
         raise NotAllowed(f"quy định đang áp dụng không có việc «{action.says}»")
-    if not (hat.may(act) or hat.enters(act)):
+    if not (hat.may(act) or hat.may_enter(act)):
         roles = "; ".join(dict.fromkeys(right.viet for right in hat.rights(act)))
         raise NotAllowed(f"việc «{action.says}» là của: {roles}")
     return action
@@ -56,14 +57,14 @@ def action_for(hat: Hat, act: str) -> Action:
 def new_form(ledger: Ledger, actor: Actor, action: Action, place: Mapping[str, str]) -> Typed:
     """Return the initial values of a command's new form."""
     sheet = SHEETS.get(action.name)
-    if sheet is not None and sheet.begin is not None:
-        return sheet.begin(ledger, actor, place)
-    return propose_fields(action, Choices(ledger, actor, action, place), place)
+    if sheet is not None and sheet.initial_values is not None:
+        return sheet.initial_values(ledger, actor, place)
+    return prefill_fields(action, Choices(ledger, actor, action, place), place)
 
 
-def as_stored(ledger: Ledger, form: Form) -> Filled:
+def stored_form_data(ledger: Ledger, form: Form) -> FormInput:
     """Return a form's values with its uploaded files; an unsaved form has no files."""
-    return Filled(form.typed, files=uploads.list_uploads(ledger, form) if form.id else [])
+    return FormInput(form.typed, files=uploads.list_uploads(ledger, form) if form.id else [])
 
 
 def shared_or_new_form(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]) -> Form:
@@ -71,12 +72,12 @@ def shared_or_new_form(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, s
 
     Raises NotAllowed if the role is not responsible for the unit or cluster in `place`.
     """
-    action = action_for(hat, act)
+    action = permitted_action(hat, act)
     owner = shared.owner(ledger, hat.actor, act, place)
     if owner is None:
         says = f"việc «{action.says}» ở đây không thuộc vai trò đang dùng"
-        raise NotAllowed(says + term_ahead(ledger, hat.actor, place))
-    if waiting := shared.waiting(ledger, owner, act, place):
+        raise NotAllowed(says + future_term_note(ledger, hat.actor, place))
+    if waiting := shared.pending_form(ledger, owner, act, place):
         return waiting._replace(by=hat.actor)
     inputs = new_form(ledger, hat.actor, action, place)
     cut, head = ledger.cut(None)

@@ -1,4 +1,8 @@
-"""Signature checks, shown on the check page, of the PDFs that a command would cite."""
+"""Check the digital signatures of the PDFs that a command would cite, for its preview page.
+
+The user is warned, but not stopped, if a signature is faulty, if the file differs from the document
+that the ledger generated, or if its number or date differs from the citation.
+"""
 
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -15,17 +19,17 @@ from ledger.questions.inspecting.signatures import (
 )
 
 
-class FilesChecked(NamedTuple):
-    """Each document's line with the verdict on its file, and what its author is warned of."""
+class CitedSignatures(NamedTuple):
+    """Each document's citation with the verdict on its signatures, and warnings for the user."""
 
     verdicts: list[tuple[str, SignaturesView]]
     notices: list[str]
 
 
-def files_checked(ledger: Ledger, events: Sequence[AnyRecorded]) -> FilesChecked:
-    """Return the signature verdicts and warnings for the files that rehearsed events cite."""
+def cited_signatures(ledger: Ledger, events: Sequence[AnyRecorded]) -> CitedSignatures:
+    """Return the signature verdicts and warnings for the files cited by a dry run's events."""
     papers = papers_with_files(events)
-    report = FilesChecked([], [])
+    report = CitedSignatures([], [])
     answers = signatures_of(ledger, (paper.file for paper in papers))
     for paper in papers:
         if (answer := answers.get(str(paper.file))) is None:

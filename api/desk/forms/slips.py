@@ -6,54 +6,59 @@ hand-made page (a «sheet») redirect there. `hat` is the user's role, and a «l
 uploaded file to attach. What happens to a slip once it is submitted is in `recording`.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from urllib.parse import urlencode
 
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, page_router
-from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_ahead
-from api.desk.correcting.correcting_slip import correcting_slip
-from api.desk.forms.beside_tables import LETTER, ballot_form, has_letter, letter_in, with_letter
+from api.dependencies import CurrentLedger, page_router
+from api.desk.awarding.award_ballots import AWARD_BALLOT, ballot_preview
+from api.desk.correcting.correction_form import render_correction_form
+from api.desk.forms.act_menu import act_groups, heading_of_act, unavailable_reasons, usual_first
 from api.desk.forms.charges import charges_for_form, with_tariff
-from api.desk.forms.made_codes import as_proposed, with_code_folded, with_row_codes_folded
-from api.desk.forms.places import about_one, choose_place, describe_place, entered_at
+from api.desk.forms.cited_uploads import LETTER, ballot_form_url, has_letter, letter_in, with_letter
+from api.desk.forms.generated_codes import (
+    with_code_folded,
+    with_proposed_defaults,
+    with_row_codes_folded,
+)
+from api.desk.forms.places import choose_place, describe_place, on_behalf_place, single_subjects
 from api.desk.forms.sheets import SHEETS
-from api.desk.forms.subjects import not_now, subject_of, subjects, usual_first
-from api.desk.hats import Hat, Worn
-from api.pages.rendering import Page, render
+from api.desk.hats import CurrentHat, Hat
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.rights import LEADS
-from ledger.aggregates.reading_pass import STREAM as PASSES
-from ledger.aggregates.reprimand import batch_named
+from ledger.aggregates.reading_pass import PASSES_STREAM as PASSES
+from ledger.aggregates.reprimand import batch_label
 from ledger.desk.correcting.wrong_entry import REASON, is_correction
 from ledger.desk.drafts import shared
 from ledger.desk.drafts.forms import Form
 from ledger.desk.drafts.uploads import list_uploads
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.days import overdue
-from ledger.desk.forms.fields import draw_fields, elsewhere, wrong_fields
-from ledger.desk.forms.form_fields import Filled, FormField
-from ledger.desk.forms.proposals import propose_fields, without_what_stands
-from ledger.desk.forms.verifying import cards_to_verify, without_tariff_line
+from ledger.desk.forms.effective_dates import earliest_missed_deadline
+from ledger.desk.forms.fields import draw_fields, faults_outside_fields, fields_with_faults
+from ledger.desk.forms.form_fields import FormField, FormInput
+from ledger.desk.forms.prefill import prefill_fields, without_needless_fields
+from ledger.desk.forms.verifying import cards_to_verify, units_lacking_penalty_criterion
 from ledger.importing.documents.inbox import waiting_files
 from ledger.kernel.refusals import NotAllowed, Refused, Unknown
-from ledger.kernel.values import position_written
+from ledger.kernel.values import parse_position
 from ledger.ledger import Ledger
 from ledger.questions.inspecting.inquiries import InquiryView, inquiries
-from ledger.questions.organising.coming_season import opened_after
+from ledger.questions.organising.coming_season import next_opened_season
 from ledger.questions.organising.directory import names_now, names_over_time
-from ledger.questions.plain_words import for_officials
+from ledger.questions.plain_words import reword_for_officials
 
 router = page_router("/desk/{hat}")
 
 
 @router.get("")
-def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
+def others(request: Request, ledger: CurrentLedger, hat: CurrentHat, q: str = "") -> Response:
     """Return the acts that a role can do now, or all that match a search, and waiting forms."""
-    groups = subjects(hat.actor.role, q, hat.scopes, {*filter(hat.enters, ACTIONS)})
+    groups = act_groups(hat.actor.role, q, hat.scopes, {*filter(hat.may_enter, ACTIONS)})
     return render(
         request,
         "desk/acts.html",
@@ -61,8 +66,8 @@ def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
         hat=hat,
         names=names_now(ledger),
         subjects=groups if q else usual_first(groups),
-        not_now=not_now(ledger, hat, [act for group in groups for act in group.acts]),
-        subject_of=subject_of,
+        not_now=unavailable_reasons(ledger, hat, [act for group in groups for act in group.acts]),
+        subject_of=heading_of_act,
         asked=q,
         waiting=shared.drafts(ledger, hat.actor),
         table=ACTIONS,
@@ -70,7 +75,7 @@ def others(request: Request, ledger: Asked, hat: Worn, q: str = "") -> Response:
 
 
 @router.get("/acts/{act}")
-def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
+def blank(request: Request, ledger: CurrentLedger, hat: CurrentHat, act: str) -> Response:
     """Return the new form of an act; or first ask what it concerns, if the address does not say."""
     action = action_of(act)
     query = dict(request.query_params)
@@ -81,7 +86,7 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
     place = choose_place(
         ledger, hat.actor, action, query, again="choose" in query, whole=act in SHEETS
     )
-    if place.asked or place.lacking:
+    if place.fields_to_ask or place.unavailable:  # the subject is not determined yet
         return render(
             request,
             "desk/place.html",
@@ -90,7 +95,7 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
             names=names_now(ledger),
             action=action,
             place=place,
-            besides={
+            besides={  # the presets for the form, which that page passes on
                 name: value
                 for name, value in query.items()
                 if name.partition(".")[0] in {*action.body.model_fields, LETTER}
@@ -101,32 +106,46 @@ def blank(request: Request, ledger: Asked, hat: Worn, act: str) -> Response:
         return RedirectResponse(page, 303)
     if draft := _shared_draft(ledger, hat, act, parameters, query):
         form = draft._replace(by=hat.actor)
-        return slip(
-            request, ledger, hat, form, Filled(form.typed, files=list_uploads(ledger, form))
+        return render_form(
+            request, ledger, hat, form, FormInput(form.typed, files=list_uploads(ledger, form))
         )
-    choices = Choices(ledger, hat.actor, action, place.codes)
-    # A batch that the address does not name is only today's: it says nothing about the month.
-    known_codes = {
-        name: code
-        for name, code in place.codes.items()
-        if name != "batch" or name not in parameters
-    }
-    if (
-        "season" in action.names
-        and hat.actor.role in LEADS
-        and opened_after(ledger, choices.season)
-    ):
-        query.setdefault("season", choices.season)  # without it, the act is the next head's
-    lists = (
-        pair for pair in request.query_params.multi_items() if pair[0] in action.body.model_fields
-    )
-    inputs = [(name, value) for name, value in lists if value != query[name]]  # all but the last
-    inputs += propose_fields(action, choices, {**query, **known_codes})
-    inputs = with_tariff(inputs, act, charges_for_form(ledger, act, parameters), choices)
-    inputs = [*as_proposed(ledger, act, choices.season, inputs, query)]
-    cut, head = ledger.cut(None)
-    form = Form("", hat.actor, act, parameters, inputs, 0, head.recorded_at, None, cut.position)
-    return slip(request, ledger, hat, form, with_letter(ledger, hat, inputs, query))
+    inputs = _initial_values(request, ledger, hat, action, place.codes)
+    cut, head = ledger.cut(as_of=None)
+    form = Form(
+        id="", by=hat.actor, act=act, place=parameters, typed=inputs, version=0,
+        changed=head.recorded_at, recorded=None, opened_position=cut.position,
+    )  # fmt: skip
+    return render_form(request, ledger, hat, form, with_letter(ledger, hat, inputs, query))
+
+
+def _initial_values(
+    request: Request, ledger: Ledger, hat: Hat, action: Action, place: Mapping[str, str]
+) -> list[tuple[str, str]]:
+    """Return a new form's (field, value) pairs, from the URL, its subject and the regulation."""
+    query = dict(request.query_params)
+    choices = Choices(ledger, hat.actor, action, place)
+    known_codes = dict(place)
+    # Reprimands come in monthly batches. The batch in the path may be a mere default for today,
+    # so the month is not prefilled from it.
+    if "batch" in action.parameters:
+        del known_codes["batch"]
+    is_cluster_leader = hat.actor.role in LEADS
+    takes_season = "season" in action.names
+    if takes_season and is_cluster_leader and next_opened_season(ledger, choices.season):
+        # Without an explicit season, the command would belong to next season's cluster head.
+        query.setdefault("season", choices.season)
+    # `query` holds only the last value of a repeated parameter, so begin with the other values.
+    inputs = [
+        (name, value)
+        for name, value in request.query_params.multi_items()
+        if name in action.body.model_fields and value != query[name]
+    ]
+    inputs += prefill_fields(action, choices, {**query, **known_codes})
+    # Propose the deduction that the regulation sets (its tariff), if the command deducts points.
+    parameters = {name: place[name] for name in action.parameters}
+    charges = charges_for_form(ledger, action.name, parameters)
+    inputs = with_tariff(inputs, action.name, charges, choices)
+    return [*with_proposed_defaults(ledger, action.name, choices.season, inputs, query)]
 
 
 def _shared_draft(
@@ -136,35 +155,41 @@ def _shared_draft(
     if not (owner := shared.owner(ledger, hat.actor, act, parameters)):
         return None
     if LETTER not in query:
-        return shared.waiting(ledger, owner, act, parameters)
+        return shared.pending_form(ledger, owner, act, parameters)
     drafts = [form for form in shared.unfinished_drafts(ledger, hat.actor) if form.act == act]
     letters = letter_in(ledger, hat, query)
-    return next((f for f in drafts for letter in letters if has_letter(ledger, f, letter)), None)
+    for draft in drafts:
+        if any(has_letter(ledger, draft, letter) for letter in letters):
+            return draft
+    return None
 
 
 def _other_page(
     ledger: Ledger, hat: Hat, act: str, parameters: Mapping[str, str], query: Mapping[str, str]
 ) -> str:
     """Return the URL of a command's sheet, or of a ballot prefilled from minutes; else ""."""
-    besides = {n: v for n, v in query.items() if n not in parameters}
+    presets = {name: value for name, value in query.items() if name not in parameters}
     if sheet := SHEETS.get(act):
-        return hat.link(sheet.path.format(**parameters)) + (
-            f"?{urlencode(besides)}" if besides else ""
-        )
-    if act != AWARD_BALLOT or besides.keys() != {"level"}:
+        suffix = f"?{urlencode(presets)}" if presets else ""
+        return hat.link(sheet.path.format(**parameters)) + suffix
+    # A ballot for which only the award (`level`) is given can be read from minutes in the inbox.
+    if act != AWARD_BALLOT or presets.keys() != {"level"}:
         return ""
+    level = presets["level"]
     files = (file for bundle in waiting_files(ledger, hat.actor) for file in bundle)
-    minutes = [f for f in files if f.place == parameters and besides["level"] in dict(f.ballots)]
-    return ballot_form(ledger, hat, minutes[0], besides["level"]) if len(minutes) == 1 else ""
+    minutes = [file for file in files if file.place == parameters and level in dict(file.ballots)]
+    return ballot_form_url(ledger, hat, minutes[0], level) if len(minutes) == 1 else ""
 
 
 def _to_correction(hat: Hat, place: Mapping[str, str]) -> Response:
     """Redirect a command on an event to the correction pages, so that nobody types a position."""
-    position = position_written(place.get("position", ""))
+    position = parse_position(place.get("position", ""))
     return RedirectResponse(hat.link(f"/corrections/{position or ''}".rstrip("/")), 303)
 
 
-def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
+def render_form(
+    request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: FormInput
+) -> Response:
     """Return a form's page with its current values and validation errors.
 
     A stored draft always opens: if its subject no longer exists, the page shows the error and
@@ -177,90 +202,116 @@ def slip(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
             raise
         action = action_of(form.act)
         names = names_over_time(ledger, None, None)
-        fields = draw_fields(action.body, Filled(form.typed, files=[*form_data.files.values()]))
+        fields = draw_fields(action.body, FormInput(form.typed, files=[*form_data.files.values()]))
         reason = FormField(REASON, "line", "Nhầm ở chỗ nào?", value=form_data.value(REASON))
         return render(
             request, "desk/stranded.html", Page(action.says), hat=hat, names=names, form=form,
-            action=action, refusal=for_officials(refusal.says, names),
-            fields=[field for field in (reason, *fields) if field.filled],
+            action=action, refusal=reword_for_officials(refusal.says, names),
+            fields=[field for field in (reason, *fields) if field.has_input],
         )  # fmt: skip
 
 
 def _form_page(
-    request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled
+    request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: FormInput
 ) -> Response:
-    """Return the page that a form has: that of a correction, a sheet or a slip."""
+    """Return a form's page: a correction form, a hand-made sheet, or a generated slip."""
     action = action_of(form.act)
     names = names_over_time(ledger, None, None)
     if "position" in action.parameters:
         return _to_correction(hat, form.place)
     form_data.faults = {
-        name: [for_officials(message, names) for message in says]
+        name: [reword_for_officials(message, names) for message in says]
         for name, says in form_data.faults.items()
     }
     if is_correction(form.typed):
-        return correcting_slip(request, ledger, hat, form, form_data)
+        return render_correction_form(request, ledger, hat, form, form_data)
     if "source" in form_data.faults and not form_data.is_filled("source."):
-        entry_place = {**entered_at(dict(form.typed)), **form.place}
-        if paper := Choices(
-            ledger, hat.actor, action, entry_place
-        ).paper_needed:  # it may be its own
-            says = form_data.faults.pop("source")
-            form_data.faults.setdefault(paper, says)
+        _move_missing_source_fault(ledger, hat, form, form_data)
     if sheet := SHEETS.get(form.act):
         return sheet.draw(request, ledger, hat, form, form_data)
-    besides = about_one(action, form_data)
-    at_place = {**entered_at(dict(form.typed)), **form.place, **besides}
-    choices = Choices(ledger, hat.actor, action, at_place)
-    fields = without_what_stands(
-        draw_fields(action.body, form_data, choices=choices), besides, choices
-    )
-    fields = with_code_folded(ledger, form.act, fields)
-    fields = with_row_codes_folded(ledger, form.act, fields, form_data)
-    calendar_url = (
-        f"{request.base_url}calendars/{form.place.get('season')}/{form.place.get('cluster')}"
-    )
-    fields = tuple(
-        replace(field, hint=f"{calendar_url}/{field.values[0]}.ics")
-        if field.kind == "address"
-        else field
+    return _generated_page(request, ledger, hat, form, form_data, names)
+
+
+def _move_missing_source_fault(ledger: Ledger, hat: Hat, form: Form, form_data: FormInput) -> None:
+    """Show the error about a missing `source` at the field in which this form asks for it.
+
+    A clerk who acts for somebody must cite a source, but the command's own document can be that.
+    """
+    entry_place = {**on_behalf_place(dict(form.typed)), **form.place}
+    if paper_field := Choices(ledger, hat.actor, action_of(form.act), entry_place).paper_needed:
+        faults = dict(form_data.faults)
+        faults.setdefault(paper_field, faults.pop("source"))
+        form_data.faults = faults
+
+
+def _with_calendar_urls(
+    request: Request, form: Form, fields: Sequence[FormField]
+) -> tuple[FormField, ...]:
+    """Give each field of the kind `address` its full calendar subscription URL as a hint."""
+    base = f"{request.base_url}calendars/{form.place.get('season')}/{form.place.get('cluster')}"
+    return tuple(
+        replace(field, hint=f"{base}/{field.values[0]}.ics") if field.kind == "address" else field
         for field in fields
     )
-    place = choose_place(ledger, hat.actor, action, {**form.place, **besides}).named
-    batch = batch_named(form.place.get("batch", ""))
+
+
+def _generated_page(
+    request: Request,
+    ledger: Ledger,
+    hat: Hat,
+    form: Form,
+    form_data: FormInput,
+    names: Mapping[str, str],
+) -> Response:
+    """Return the slip proper: the page whose fields are generated from the command's model."""
+    action = action_of(form.act)
+    # If all rows are about one unit or criterion, it becomes part of the form's subject.
+    row_subjects = single_subjects(action, form_data)
+    full_place = {**on_behalf_place(dict(form.typed)), **form.place, **row_subjects}
+    choices = Choices(ledger, hat.actor, action, full_place)
+    fields = without_needless_fields(
+        draw_fields(action.body, form_data, choices=choices), row_subjects, choices
+    )
+    # Put the inputs for a custom code into a collapsed section.
+    fields = with_code_folded(ledger, form.act, fields)
+    fields = with_row_codes_folded(ledger, form.act, fields, form_data)
+    fields = _with_calendar_urls(request, form, fields)
+    subject_labels = choose_place(
+        ledger, hat.actor, action, {**form.place, **row_subjects}
+    ).chosen_labels
+    batch = batch_label(form.place.get("batch", ""))
     month = dict(form.typed).get("month")
-    if month and f" {month}" in batch:  # another month makes it another batch
-        place += [
-            part for part in describe_place(action, form.place, names, choices) if part[1] == batch
-        ]
-    votes = form.act == AWARD_BALLOT
+    if month and f" {month}" in batch:  # show the batch only while the typed month matches it
+        all_labels = describe_place(action, form.place, names, choices)
+        subject_labels += [(label, name) for label, name in all_labels if name == batch]
+    is_ballot = form.act == AWARD_BALLOT
     return render(
         request,
-        "desk/ballot.html" if votes else "desk/slip.html",
+        "desk/ballot.html" if is_ballot else "desk/slip.html",
         Page(action.says),
         hat=hat,
         names=names,
         form=form,
         letter=request.query_params.get(LETTER),
-        overdue=overdue(ledger, form),
+        overdue=earliest_missed_deadline(ledger, form),
         action=action,
         fields=fields,
-        place=place,
-        besides=besides,
-        hindrance=choices.hindrance,
+        place=subject_labels,
+        besides=row_subjects,
+        hindrance=choices.blocking_stage,
         charged=charges_for_form(ledger, form.act, form.place),
-        ballot=ballot_ahead(ledger, form.place["season"], choices.rules, form_data)
-        if votes
+        ballot=ballot_preview(ledger, form.place["season"], choices.rules, form_data)
+        if is_ballot
         else None,
         verified=cards_to_verify(ledger, form),
-        without_line=without_tariff_line(ledger, form, choices),
-        inquiries=_to_answer(ledger, form, form_data),
-        general=elsewhere(fields, form_data),
-        wrong=list(wrong_fields(fields)),
+        without_line=units_lacking_penalty_criterion(ledger, form, choices),
+        inquiries=_inquiries_to_answer(ledger, form, form_data),
+        general=faults_outside_fields(fields, form_data),
+        wrong=list(fields_with_faults(fields)),
     )
 
 
-def _to_answer(ledger: Ledger, form: Form, form_data: Filled) -> list[InquiryView]:
+def _inquiries_to_answer(ledger: Ledger, form: Form, form_data: FormInput) -> list[InquiryView]:
     """Return the inspector's question that an answer form names, or else the unit's open ones."""
     if form.act != "inquiry.answer":
         return []

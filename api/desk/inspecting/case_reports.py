@@ -10,16 +10,17 @@ from fastapi import APIRouter, Query
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked
+from api.dependencies import CurrentLedger
 from api.desk.inspecting.cases import TITLE, CaseReader
 from api.downloads import download
-from api.pages.rendering import Page, render
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from api.routes.evidence import ZIP
 from api.routes.log import read_log
 from ledger.exports.documents.parts import PrintedPaper
 from ledger.exports.documents.printing import PDF, render_pdf
 from ledger.exports.documents.word import DOCX, render_docx
-from ledger.inspection.case_files.cases import inspecting_as
+from ledger.inspection.case_files.cases import inspector_roles
 from ledger.inspection.case_files.contents import CaseFile
 from ledger.inspection.case_files.reading import case_file
 from ledger.inspection.case_reports.proof_archive import (
@@ -42,7 +43,7 @@ NotesChosen = Annotated[tuple[str, ...], Query(alias="note")]
 
 
 @router.get("/cases/{case}/report")
-def report_page(request: Request, ledger: Asked, person: CaseReader, case: str) -> Response:
+def report_page(request: Request, ledger: CurrentLedger, person: CaseReader, case: str) -> Response:
     """Return the choice of notes for the report, and how far its archive has come."""
     file = case_file(ledger, case, person)
     sections = report_sections(ledger, file)
@@ -65,7 +66,9 @@ def report_page(request: Request, ledger: Asked, person: CaseReader, case: str) 
 
 
 @router.get("/cases/{case}/report.pdf")
-def report_pdf(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen = ()) -> Response:
+def report_pdf(
+    ledger: CurrentLedger, person: CaseReader, case: str, notes: NotesChosen = ()
+) -> Response:
     """Return the report as PDF/A."""
     file = case_file(ledger, case, person)
     body = render_pdf(_paper(ledger, file, person, notes), file.as_of.recorded_at)
@@ -73,7 +76,9 @@ def report_pdf(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen 
 
 
 @router.get("/cases/{case}/report.docx")
-def report_docx(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen = ()) -> Response:
+def report_docx(
+    ledger: CurrentLedger, person: CaseReader, case: str, notes: NotesChosen = ()
+) -> Response:
     """Return the report as a Word file, in which the conclusion is written."""
     file = case_file(ledger, case, person)
     body = render_docx(_paper(ledger, file, person, notes))
@@ -81,18 +86,18 @@ def report_docx(ledger: Asked, person: CaseReader, case: str, notes: NotesChosen
 
 
 @router.post("/cases/{case}/evidence-bundles")
-def record_bundles(ledger: Asked, person: CaseReader, case: str) -> Response:
+def record_bundles(ledger: CurrentLedger, person: CaseReader, case: str) -> Response:
     """Record the bundles that the report lacks; sent again, it records nothing."""
     file = case_file(ledger, case, person)
     prover = _expect_prover(ledger, person)
-    published_log(ledger)
+    published_log(ledger)  # called only to raise Unknown if there is no transparency log
     plan = proof_plan(ledger, file.season, report_sections(ledger, file))
     make_bundles(ledger, file.season, plan, prover)
     return RedirectResponse(f"/cases/{file.id}/report", 303)
 
 
 @router.get("/cases/{case}/evidence.zip")
-def report_archive(ledger: Asked, person: CaseReader, case: str) -> Response:
+def report_archive(ledger: CurrentLedger, person: CaseReader, case: str) -> Response:
     """Return the archive that proves the report's recorded figures; it records nothing."""
     file = case_file(ledger, case, person)
     _expect_prover(ledger, person)
@@ -103,13 +108,13 @@ def report_archive(ledger: Asked, person: CaseReader, case: str) -> Response:
 
 def _paper(ledger: Ledger, file: CaseFile, person: str, notes: tuple[str, ...]) -> PrintedPaper:
     ledger.expect_verified()
-    return report_paper(ledger, file, inspecting_as(ledger, person)[0].body, notes)
+    return report_paper(ledger, file, inspector_roles(ledger, person)[0].body, notes)
 
 
 def _prover(ledger: Ledger, person: str) -> Actor | None:
     """Return the person's INSPECTOR role, the only one that may make and fetch bundles, or None."""
     return next(
-        (actor for actor in inspecting_as(ledger, person) if actor.role is Role.INSPECTOR), None
+        (actor for actor in inspector_roles(ledger, person) if actor.role is Role.INSPECTOR), None
     )
 
 

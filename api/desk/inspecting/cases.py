@@ -13,15 +13,16 @@ from fastapi import APIRouter, Depends
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, By
-from api.desk.forms.sent import SentForm
-from api.pages.rendering import Page, render
+from api.dependencies import By, CurrentLedger
+from api.desk.forms.submissions import SubmittedForm
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from api.problems import NotServed
-from ledger.inspection.case_files import cases, pinning, questioning, remarks
+from ledger.inspection.case_files import cases, notes_and_closings, pinning, questioning
 from ledger.inspection.case_files.contents import CLOSED_AS, PinKind
 from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.refusals import Conflict, Invalid, LedgerError, Refused, Unknown
-from ledger.kernel.values import day, is_code, position_written
+from ledger.kernel.values import day, is_code, parse_position
 from ledger.ledger import Ledger
 from ledger.questions.answer import event_view
 from ledger.questions.organising.directory import (
@@ -30,7 +31,7 @@ from ledger.questions.organising.directory import (
     season_in_words,
     season_listed,
 )
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 
 router = APIRouter(prefix="/cases", include_in_schema=False)
 
@@ -39,8 +40,8 @@ _TRAIL = ((TITLE, "/cases"),)
 _NOT_A_PIN = "không rõ cần ghim gì; hãy mở lại trang rồi bấm «Ghim vào hồ sơ»"
 
 
-def _inspector(ledger: Asked, caller: By) -> str:
-    if not cases.inspecting_as(ledger, caller.person):
+def _inspector(ledger: CurrentLedger, caller: By) -> str:
+    if not cases.inspector_roles(ledger, caller.person):
         raise Unknown(cases.NO_CASE)
     return caller.person
 
@@ -62,7 +63,7 @@ class CaseForm(NamedTuple):
         """Return a field's value if it is a valid code, otherwise ""."""
         return self.text(name) if is_code(self.text(name)) else ""
 
-    def refused(self, error: LedgerError) -> CaseForm:
+    def with_faults_of(self, error: LedgerError) -> CaseForm:
         """Return the form with the faults of a refusal."""
         faults = {str(f.path[0]) if f.path else "": f.says for f in error.errors}
         return self._replace(faults=faults)
@@ -71,21 +72,23 @@ class CaseForm(NamedTuple):
 _UNSENT = CaseForm({}, {})
 
 
-async def _form(sent: SentForm) -> CaseForm:
-    return CaseForm({**dict(sent.typed), **sent.own}, {})
+async def _form(sent: SubmittedForm) -> CaseForm:
+    return CaseForm({**dict(sent.typed), **sent.controls}, {})
 
 
 SentCaseForm = Annotated[CaseForm, Depends(_form)]
 
 
 @router.get("")
-def cases_page(request: Request, ledger: Asked, person: CaseReader) -> Response:
+def cases_page(request: Request, ledger: CurrentLedger, person: CaseReader) -> Response:
     """Return the reader's cases, and the form that opens one."""
     return _list_page(request, ledger, person, _UNSENT)
 
 
 @router.post("")
-def open_case(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm) -> Response:
+def open_case(
+    request: Request, ledger: CurrentLedger, person: CaseReader, form: SentCaseForm
+) -> Response:
     """Open a case."""
     try:
         case = cases.open_case(
@@ -93,14 +96,16 @@ def open_case(request: Request, ledger: Asked, person: CaseReader, form: SentCas
             scope=form.text("scope"), once=form.code("_once"),
         )  # fmt: skip
     except Refused as error:
-        return _list_page(request, ledger, person, form.refused(error))
+        return _list_page(request, ledger, person, form.with_faults_of(error))
     return RedirectResponse(f"/cases/{case}", 303)
 
 
 @router.post("/pins")
-def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm) -> Response:
+def pin(
+    request: Request, ledger: CurrentLedger, person: CaseReader, form: SentCaseForm
+) -> Response:
     """Pin to the reader's case of that season: open the first, and ask if there are several."""
-    position = position_written(form.text("position"))
+    position = parse_position(form.text("position"))
     if position is None or form.text("kind") not in get_args(PinKind):
         raise NotServed(422, _NOT_A_PIN)
     try:
@@ -108,7 +113,7 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
     except ValueError:
         raise NotServed(422, _NOT_A_PIN) from None
     kind = cast("PinKind", form.text("kind"))
-    target = pinning.ToPin(kind, form.text("subject"), position, valid_on)
+    target = pinning.PinTarget(kind, form.text("subject"), position, valid_on)
     season = pinning.season_of_event(ledger, target) if kind == "EVENT" else form.code("season")
     fitting = [case for case in cases.cases_of(ledger, person) if season in {case.season, None}]
     if case := form.text("case"):
@@ -130,15 +135,15 @@ def pin(request: Request, ledger: Asked, person: CaseReader, form: SentCaseForm)
 
 
 @router.get("/{id}")
-def case_page(request: Request, ledger: Asked, person: CaseReader, id: str) -> Response:  # noqa: A002
+def case_page(request: Request, ledger: CurrentLedger, person: CaseReader, id: str) -> Response:  # noqa: A002
     """Return a case with all its matters."""
-    return _case(request, ledger, person, id, _UNSENT)
+    return _render_case(request, ledger, person, id, _UNSENT)
 
 
 @router.post("/{id}")
 def write(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     person: CaseReader,
     id: str,  # noqa: A002
     form: SentCaseForm,
@@ -149,12 +154,14 @@ def write(
         if form.text("_do") == "ask":
             return _question_page(request, ledger, person, id, form)
         if form.text("_do") == "rewrite":
-            return _case(request, ledger, person, id, CaseForm({**form.typed, "_do": "ask"}, {}))
+            return _render_case(
+                request, ledger, person, id, CaseForm({**form.typed, "_do": "ask"}, {})
+            )
         _perform(ledger, person, case.id, form)
     except (Refused, Conflict, Invalid) as error:
         if form.text("_do") == "put":
             form = CaseForm({**form.typed, "_do": "ask"}, {})
-        return _case(request, ledger, person, id, form.refused(error))
+        return _render_case(request, ledger, person, id, form.with_faults_of(error))
     anchor = f"#m-{form.code('matter')}" if form.code("matter") else ""
     return RedirectResponse(f"/cases/{id}{anchor}", 303)
 
@@ -162,26 +169,30 @@ def write(
 def _perform(ledger: Ledger, person: str, case: str, form: CaseForm) -> None:
     """Carry out the action that the form's button names."""
     case_args, matter, once = (ledger, case, person), form.code("matter"), form.code("_once")
+    # The button «ask» only previews a question, and «put» records it if its events still have the
+    # hashes in `_marks`. `fellow` is another inspector.
     match form.text("_do"):
         case "note":
-            remarks.write_note(*case_args, form.text("note"), matter=matter, once=once)
+            notes_and_closings.write_note(*case_args, form.text("note"), matter=matter, once=once)
         case "unnote":
-            remarks.remove_note(*case_args, form.code("which"))
+            notes_and_closings.remove_note(*case_args, form.code("which"))
         case "close":
-            remarks.close_signal(
+            notes_and_closings.close_signal(
                 *case_args, matter, outcome=form.text("outcome"), reason=form.text("reason"),
-                position=position_written(form.text("position")) or 0, once=once,
+                position=parse_position(form.text("position")) or 0, once=once,
             )  # fmt: skip
         case "put":
             # Every role reads the command's id, so it looks like that of any form of the desk.
             command, marks = f"desk-{once or cases.random_id()}-1", form.text("_marks").split()
-            questioning.put_question(*case_args, _question_from(form), command=command, marks=marks)
+            questioning.record_question(
+                *case_args, _question_from(form), command=command, marks=marks
+            )
         case "unpin":
             pinning.unpin(*case_args, matter)
         case "describe":
-            version = position_written(form.text("version")) or 0
+            version = parse_position(form.text("version")) or 0
             title, scope = form.text("title"), form.text("scope")
-            cases.describe_case(*case_args, title=title, scope=scope, version=version)
+            cases.edit_case_heading(*case_args, title=title, scope=scope, version=version)
         case "add":
             cases.add_inspector(*case_args, form.code("fellow"))
         case "remove":
@@ -222,7 +233,7 @@ def _question_page(
 
 
 def _running_season(ledger: Ledger, person: str) -> str:
-    return at_work(ledger, person, ledger.today()).season or ""
+    return work_context(ledger, person, ledger.today()).season or ""
 
 
 def _list_page(request: Request, ledger: Ledger, person: str, form: CaseForm) -> Response:
@@ -239,7 +250,9 @@ def _list_page(request: Request, ledger: Ledger, person: str, form: CaseForm) ->
     )
 
 
-def _case(request: Request, ledger: Ledger, person: str, case: str, form: CaseForm) -> Response:
+def _render_case(
+    request: Request, ledger: Ledger, person: str, case: str, form: CaseForm
+) -> Response:
     file = case_file(ledger, case, person)
     return render(
         request,

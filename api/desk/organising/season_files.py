@@ -2,7 +2,7 @@
 
 The files are those that `thidua season load` takes, and the same code reads and records
 them. The preview is a dry run, and the import must produce exactly the events that it
-showed.
+showed; `marks` are their fingerprints. A `hat` is the user's current role and organisation.
 """
 
 import io
@@ -20,19 +20,21 @@ from starlette.concurrency import run_in_threadpool
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.desk.file_flow import FileFlow, Id, asking_page, attachment_response, expect_clerk
-from api.desk.forms.sent import Sent, SentForm
-from api.desk.hats import Hat, Worn
-from api.desk.office_files import Received, SentTable
-from api.pages.rendering import Page, render
-from ledger.acts.judging import rehearsing
+from api.dependencies import CurrentLedger, page_router
+from api.desk.file_flow import FileFlow, Id, attachment_response, expect_clerk, upload_page
+from api.desk.forms.submissions import Submission, SubmittedForm
+from api.desk.hats import CurrentHat, Hat
+from api.desk.office_files import ReceivedUpload, UploadedTable
+from api.pages.current_page import Page
+from api.pages.rendering import render
+from ledger.acts.dry_runs import preview_ledger
 from ledger.acts.policy import SEASON_LOAD
-from ledger.acts.rehearsal import marks_rehearsed, recording_as_seen
+from ledger.acts.rehearsal import rehearsed_marks, with_preview_check
 from ledger.desk.forms.form_fields import FormField
-from ledger.importing.season_files import FaultyFiles, FileFault, Loaded, season_load
-from ledger.importing.season_files.files import LAYOUTS, SEASON
-from ledger.importing.season_files.sheets_to_fill import SEASON_TO_FILL, TITLES, to_fill
+from ledger.importing.season_files import FaultyFiles, FileFault, SeasonLoadResult, season_load
+from ledger.importing.season_files.files import LAYOUTS
+from ledger.importing.season_files.season_toml import SEASON
+from ledger.importing.season_files.sheets_to_fill import SEASON_TO_FILL, TITLES, fillable_workbook
 from ledger.inspection.signals.override_list import overrides_foreseen
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
@@ -48,7 +50,7 @@ ACT = SEASON_LOAD.act
 _PATH = "/season-files"
 
 
-class SentFiles(NamedTuple):
+class UploadedArchive(NamedTuple):
     """The files as one archive; or why they were not taken."""
 
     archive: bytes = b""
@@ -59,7 +61,7 @@ class SentFiles(NamedTuple):
 class LoadPreview(NamedTuple):
     """What a load would record, or did; or all errors of the files."""
 
-    loaded: Loaded | None = None
+    loaded: SeasonLoadResult | None = None
     marks: Sequence[str] = ()
     faults: Sequence[FileFault] = ()
     unjudged: Sequence[FileFault] = ()
@@ -81,52 +83,65 @@ class LoadPreview(NamedTuple):
         return questions_of(self.faults)
 
 
-async def _zip_upload(upload: Received) -> SentFiles:
+async def _zip_upload(upload: ReceivedUpload) -> UploadedArchive:
     with zipfile.ZipFile(buffer := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archive:
         for name, content in upload.files:
             await run_in_threadpool(archive.writestr, name, content)
-    return SentFiles(buffer.getvalue(), ", ".join(name for name, _ in upload.files), upload.fault)
+    return UploadedArchive(
+        buffer.getvalue(), ", ".join(name for name, _ in upload.files), upload.fault
+    )
 
 
 @router.get(_PATH)
-def ask(request: Request, ledger: Asked, hat: Worn) -> Response:
+def ask(request: Request, ledger: CurrentLedger, hat: CurrentHat) -> Response:
     """Return the page that takes the files; or one of them to fill in, if `template` names it."""
     expect_clerk(hat, f"«{SEASON_LOAD.says}»")
     name = request.query_params.get("template")
     if name == SEASON:
         return attachment_response(SEASON, SEASON_TO_FILL.encode(), "text/plain; charset=utf-8")
     if layout := next((candidate for candidate in LAYOUTS if candidate.file == name), None):
-        return attachment_response(f"{PurePath(layout.file).stem}.xlsx", to_fill(FileTable(layout)))
+        return attachment_response(
+            f"{PurePath(layout.file).stem}.xlsx", fillable_workbook(FileTable(layout))
+        )
     return _page(request, ledger, hat)
 
 
 @router.post(_PATH)
 def take(
-    request: Request, ledger: Asked, hat: Worn, sent: Annotated[SentFiles, Depends(_zip_upload)]
+    request: Request,
+    ledger: CurrentLedger,
+    hat: CurrentHat,
+    sent: Annotated[UploadedArchive, Depends(_zip_upload)],
 ) -> Response:
     """Keep the files, and lead to what they would record."""
     expect_clerk(hat, f"«{SEASON_LOAD.says}»")
     if sent.fault:
         return _page(request, ledger, hat, fault=sent.fault)
-    return SentTable({}, sent.names, sent.archive).store(ledger, hat, ACT, {})
+    return UploadedTable({}, sent.names, sent.archive).store(ledger, hat, ACT, {})
 
 
 @router.get(_PATH + "/{id}")
-def show(request: Request, ledger: Asked, hat: Worn, id: Id) -> Response:  # noqa: A002
+def show(request: Request, ledger: CurrentLedger, hat: CurrentHat, id: Id) -> Response:  # noqa: A002
     """Return what the files would record now, or everything that is wrong with them."""
-    return _SeasonFiles.of(ledger, hat, ACT, id).shown(request)
+    return _SeasonFiles.of(ledger, hat, ACT, id).render_preview(request)
 
 
 @router.get(_PATH + "/{id}/marked/{name}")
-def marked(ledger: Asked, hat: Worn, id: Id, name: str) -> Response:  # noqa: A002
+def marked(ledger: CurrentLedger, hat: CurrentHat, id: Id, name: str) -> Response:  # noqa: A002
     """Return one of the files as a workbook with a note at each cell that has an error."""
-    return _SeasonFiles.of(ledger, hat, ACT, id).marked(name)
+    return _SeasonFiles.of(ledger, hat, ACT, id).annotated_download(name)
 
 
 @router.post(_PATH + "/{id}")
-def record(request: Request, ledger: Asked, hat: Worn, id: Id, sent: SentForm) -> Response:  # noqa: A002
+def record(
+    request: Request,
+    ledger: CurrentLedger,
+    hat: CurrentHat,
+    id: Id,  # noqa: A002
+    sent: SubmittedForm,
+) -> Response:
     """Record what the page showed; or read the files again with what their author says of them."""
-    return _SeasonFiles.of(ledger, hat, ACT, id).answer(request, sent)
+    return _SeasonFiles.of(ledger, hat, ACT, id).submit_answers(request, sent)
 
 
 class _SeasonFiles(FileFlow):
@@ -134,47 +149,47 @@ class _SeasonFiles(FileFlow):
 
     template = "desk/season_files.html"
 
-    def _load(self, ledger: Ledger, answers: Answers) -> Loaded:
+    def _load(self, ledger: Ledger, answers: Answers) -> SeasonLoadResult:
         author, reason = self.file.by, self.file.answers.get("correcting") or None
         with _unpack(self.file.content) as directory:
             return season_load(ledger, directory, by=author, answers=answers, correcting=reason)
 
     def read(self, answers: Answers) -> None:
-        twin = rehearsing(self.ledger)
+        twin = preview_ledger(self.ledger)
         try:
             outcome = self._load(twin, answers)
         except FaultyFiles as faulty:
-            self.seen = LoadPreview(faults=faulty.faults, unjudged=faulty.unjudged)
+            self.load_preview = LoadPreview(faults=faulty.faults, unjudged=faulty.skipped_checks)
         else:
-            self.seen = LoadPreview(outcome, marks_rehearsed(twin))
+            self.load_preview = LoadPreview(outcome, rehearsed_marks(twin))
             self.lines = [f"{name}: {many}" for name, many in outcome.counts.items()]
-        self.faults, self.state = self.seen.faults, self.seen.mark
+        self.faults, self.state = self.load_preview.faults, self.load_preview.mark
 
-    def asked(self) -> Sequence[FormField]:
+    def extra_fields(self) -> Sequence[FormField]:
         label, hint = "Lý do thay điều sổ đã ghi khác tệp", "Nếu muốn thay tiêu chí, điểm tự chấm."
         reason = self.file.answers.get("correcting", "")
         return [FormField("correcting", "area", label, hint, value=reason)]
 
-    def faulty(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
+    def files_with_faults(self) -> Mapping[str, tuple[bytes, Sequence[FileFault]]]:
         with _unpack(self.file.content) as directory:
             return {
                 file.name: (file.read_bytes(), [f for f in self.faults if f.file == file.name])
                 for file in sorted(directory.iterdir())
-                if file.name in self.seen.faulty_tables
+                if file.name in self.load_preview.faulty_tables
             }
 
     def template_context(self, _request: Request) -> Mapping[str, object]:
-        ledger, outcome = self.ledger, self.seen.loaded
+        ledger, outcome = self.ledger, self.load_preview.loaded
         coming = outcome.events if outcome and not outcome.again else ()
         return {
             "overriding": overrides_foreseen(ledger, coming),
             "caused": findings_caused(ledger, coming),
         }
 
-    def follow(self, request: Request, _sent: Sent) -> Response:
+    def accept(self, request: Request, _sent: Submission) -> Response:
         if self.faults:
-            return self.shown(request)
-        twin = recording_as_seen(self.ledger, self.seen.marks)
+            return self.render_preview(request)
+        twin = with_preview_check(self.ledger, self.load_preview.marks)
         outcome = self._load(twin, parse_answers(self.file.answers, Preview()))
         page = Page("Đã ghi vào sổ")
         names = names_now(self.ledger)
@@ -196,4 +211,4 @@ def _unpack(content: bytes) -> Iterator[FilePath]:
 
 def _page(request: Request, ledger: Ledger, hat: Hat, fault: str = "") -> Response:
     title, templates = "Nạp năm thi đua từ tệp", {SEASON: "Năm thi đua", **TITLES}
-    return asking_page(request, ledger, hat, ACT, title, fault, templates=templates)
+    return upload_page(request, ledger, hat, ACT, title, fault, templates=templates)

@@ -1,9 +1,14 @@
 """The board (việc cần làm): a role's home page, with its tasks and the others it may remind.
 
-`cut` is the point in time shown. `(None, None)` means the present, the only view that has
-live tasks such as inspectors' questions. A «letter» is an email or a printed reminder.
+A `hat` is the signed-in person in one role for one organisation (`body`); `hat.offer` returns the
+URL of a command's form, or None if the role may not submit it now. Tasks come from «duties», which
+the season's calendar sets, and from «turns», work that is waiting for this role. The standing body
+(the council's secretariat) also sees «awaited papers», which it can enter on behalf of others.
+
+`cut` is the point in time shown. A «letter» is an email or a printed reminder.
 """
 
+from collections.abc import Iterable
 from datetime import date
 from itertools import groupby
 from operator import attrgetter
@@ -11,13 +16,21 @@ from operator import attrgetter
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, page_router
-from api.desk.forms.places import about
-from api.desk.hats import Hat, Worn
-from api.pages.rendering import CutAsked, Page, render
-from api.pages.starting.awaited import awaited_papers
-from api.pages.starting.places import address_of, places
-from api.pages.starting.tasks import Task, agenda, of_duties, of_inquiries, of_objections, of_turns
+from api.dependencies import CurrentLedger, page_router
+from api.desk.forms.places import form_subject_text
+from api.desk.hats import CurrentHat, Hat
+from api.pages.current_page import Page
+from api.pages.rendering import CutAsked, render
+from api.pages.starting.awaited_work import awaited_papers
+from api.pages.starting.role_overviews import overviews_of_roles, turn_address
+from api.pages.starting.tasks import (
+    Task,
+    agenda,
+    tasks_of_duties,
+    tasks_of_inquiries,
+    tasks_of_objections,
+    tasks_of_turns,
+)
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
 from ledger.desk.drafts import shared
@@ -28,8 +41,8 @@ from ledger.ledger import Ledger
 from ledger.mail import letters
 from ledger.questions.answer import unknown_season
 from ledger.questions.organising.directory import council_of, names_in_season
-from ledger.questions.organising.present_roles import at_work, bygone_seasons
-from ledger.questions.working_year.board import LEADS, Board, WorkView, board
+from ledger.questions.organising.present_roles import bygone_seasons, work_context
+from ledger.questions.working_year.board import LEADS, Board, UnnamedConference, WorkView, board
 from ledger.questions.working_year.reminder_letter import days_of_reminders
 
 _SEES_LETTERS = frozenset({Role.ADMIN, Role.STANDING_BODY})
@@ -39,93 +52,108 @@ router = page_router("/desk/{hat}")
 
 
 @router.get("/work")
-def latest(hat: Worn) -> Response:
+def latest(hat: CurrentHat) -> Response:
     """Lead to the board of the running season."""
     return RedirectResponse(hat.in_season("/work"), 303)
 
 
 @router.get("/seasons/{season}/work")
-def board_page(request: Request, ledger: Asked, hat: Worn, season: Code, cut: CutAsked) -> Response:
+def board_page(
+    request: Request, ledger: CurrentLedger, hat: CurrentHat, season: Code, cut: CutAsked
+) -> Response:
     """Return what a role has to do in a season, the most urgent first."""
     if cut.as_of is None and not council_of(ledger, season):
         raise unknown_season(ledger, season)
-    answer = board(ledger, season, hat.actor, **cut._asdict())
+    # `duties.own` are the role's own; `duties.others` are those that others owe it.
+    duties = board(ledger, season, hat.actor, **cut._asdict())
     reminder_days = days_of_reminders(
-        ledger, (position for work in answer.others for position in work.reminded_by)
+        ledger, (position for work in duties.others for position in work.reminded_by)
     )
     names = names_in_season(ledger, season, **cut._asdict())
     drafts = shared.unfinished_drafts(ledger, hat.actor)
-    presentations = shared.ready_marks(ledger, drafts)
-    ready = [
+    ready_marks = shared.ready_marks(ledger, drafts)
+    # Shared drafts that a colleague has marked as ready to send.
+    ready_drafts = [
         form
         for form in drafts
-        if form.id in presentations and presentations[form.id].person != hat.actor.person
+        if form.id in ready_marks and ready_marks[form.id].person != hat.actor.person
     ]
-    waiting = open_turns(ledger, season, hat.actor) if cut == (None, None) else ()
-    tasks = of_turns(
-        ((t, address_of(t, season, f"/desk/{hat.written}")) for t in waiting),
-        season,
-        ledger.today(),
-    )
-    tasks += of_duties(ledger, hat, season, answer.own)
-    if hat.actor.role in {Role.MEMBER, Role.HEAD} and cut == (None, None):
-        tasks += of_inquiries(ledger, hat.actor.person, hat.actor.body)
-    tasks += of_objections(ledger, hat.actor, season) if cut == (None, None) else ()
-    others = awaited_papers(ledger, hat, season) if cut == (None, None) else {}
+    is_present = cut == (None, None)
+    tasks = _tasks_in(ledger, hat, season, duties, is_present=is_present)
+    papers_by_cluster = awaited_papers(ledger, hat, season) if is_present else {}
+    # Seasons that are long over, but that nobody closed.
     bygone = bygone_seasons(ledger, ledger.today()) - {season}
-    tasks += _tasks_left_in(ledger, hat, bygone) if bygone and cut == (None, None) else ()
+    if bygone and is_present:
+        tasks += _tasks_left_in(ledger, hat, bygone)
+    sees_letters = hat.actor.role in _SEES_LETTERS
+    undelivered_letters = letters.unsent(ledger, waiting=True) if sees_letters else ()
+
+    def earliest_reminder_day(work: WorkView) -> date | None:
+        return min((reminder_days[position] for position in work.reminded_by), default=None)
+
+    def conference_date_url(conference: UnnamedConference) -> str | None:
+        cluster, kind = conference.cluster, MeetingKind.YEAREND.value
+        return hat.offer(ledger, "meeting.propose", season=season, cluster=cluster, kind=kind)
+
     return render(
         request,
         "desk/board.html",
         Page("Việc cần làm", *cut),
         hat=hat,
         names=names,
-        answer=answer,
-        agenda=agenda(tasks, answer.on, len(ready), bygone)._replace(
-            awaited=sum(map(len, others.values()))
+        answer=duties,
+        agenda=agenda(tasks, duties.on, len(ready_drafts), bygone)._replace(
+            awaited_count=sum(map(len, papers_by_cluster.values()))
         ),
-        awaited=others,
-        others=[
-            list(rows)
-            for _, rows in groupby(answer.others, key=attrgetter("due", "name", "before_ledger"))
-        ],
-        led=_cluster_led(ledger, hat, season) if cut == (None, None) else None,
-        presented=presentations,
-        ready=ready,
-        waiting=[form for form in drafts if form not in ready],
+        awaited=papers_by_cluster,
+        others=_grouped_by_duty(duties.others),
+        led=_cluster_led(ledger, hat, season) if is_present else None,
+        presented=ready_marks,
+        ready=ready_drafts,
+        waiting=[form for form in drafts if form not in ready_drafts],
         unsent=[
-            (letter, at_work(ledger, letter.person, ledger.today()).roles)
-            for letter in (
-                letters.unsent(ledger, waiting=True) if hat.actor.role in _SEES_LETTERS else ()
-            )
+            (letter, work_context(ledger, letter.person, ledger.today()).roles)
+            for letter in undelivered_letters
         ],
-        table=ACTIONS,
-        about_form=lambda form: about(ledger, hat.actor, form, names, season),
-        reminded_on=lambda work: min(
-            (reminder_days[position] for position in work.reminded_by), default=None
-        ),
-        letters=[
-            (cluster, hat.link(f"/seasons/{season}/clusters/{cluster}/reminder"))
-            for cluster in _with_late_units(answer)
-            if hat.actor.role is Role.STANDING_BODY
-        ],
-        naming_of=lambda meeting: hat.offer(
-            ledger,
-            "meeting.propose",
-            season=season,
-            cluster=meeting.cluster,
-            kind=MeetingKind.YEAREND.value,
-        ),
-        reminder_of=lambda work: _reminder(ledger, hat, season, work, answer.on),
+        table=ACTIONS,  # to name each draft's command
+        about_form=lambda form: form_subject_text(ledger, hat.actor, form, names, season),
+        reminded_on=earliest_reminder_day,
+        letters=_reminder_letter_urls(hat, season, duties),
+        naming_of=conference_date_url,
+        reminder_of=lambda work: _reminder_form_url(ledger, hat, season, work, duties.on),
     )
 
 
+def _tasks_in(
+    ledger: Ledger, hat: Hat, season: str, duties: Board, *, is_present: bool
+) -> list[Task]:
+    """Return a role's tasks in a season. A view of the past has only those of its duties."""
+    actor = hat.actor
+    turns = open_turns(ledger, season, actor) if is_present else ()
+    turns_with_urls = (
+        (turn, turn_address(turn, season, f"/desk/{hat.url_part}")) for turn in turns
+    )
+    tasks = tasks_of_turns(turns_with_urls, season, ledger.today())
+    tasks += tasks_of_duties(ledger, hat, season, duties.own)
+    if is_present:
+        if actor.role in {Role.MEMBER, Role.HEAD}:
+            tasks += tasks_of_inquiries(ledger, actor.person, actor.body)
+        tasks += tasks_of_objections(ledger, actor, season)
+    return tasks
+
+
+def _grouped_by_duty(items: Iterable[WorkView]) -> list[list[WorkView]]:
+    """Group neighbouring items that are the same duty; `before_ledger` ones are kept apart."""
+    duty_key = attrgetter("due", "name", "before_ledger")
+    return [list(group) for _, group in groupby(items, key=duty_key)]
+
+
 def _cluster_led(ledger: Ledger, hat: Hat, season: str) -> str | None:
-    """Return the cluster that a role leads in a season, as its head or deputy."""
+    """Return the cluster that a role leads in a season as its head or deputy, or None."""
     actor = hat.actor
     if actor.role not in LEADS:
         return None
-    roles = at_work(ledger, actor.person, ledger.today(), season).roles
+    roles = work_context(ledger, actor.person, ledger.today(), season).roles
     return next(
         (role.cluster for role in roles if (role.body, role.role) == (actor.body, actor.role)), None
     )
@@ -134,25 +162,34 @@ def _cluster_led(ledger: Ledger, hat: Hat, season: str) -> str | None:
 def _tasks_left_in(ledger: Ledger, hat: Hat, seasons: frozenset[str]) -> list[Task]:
     """Return what still waits for a role in some other seasons."""
     actor = hat.actor
-    workplaces = places(
-        ledger, at_work(ledger, actor.person, ledger.today()), actor.person, only=seasons
+    overviews = overviews_of_roles(
+        ledger, work_context(ledger, actor.person, ledger.today()), actor.person, only=seasons
     )
-    own_places = (
-        place
-        for place in workplaces
-        if (place.role.body, place.role.role) == (actor.body, actor.role)
-    )
-    return [task for place in own_places for task in place.tasks]
+    tasks: list[Task] = []
+    for overview in overviews:  # they cover all roles of the person
+        if (overview.role.body, overview.role.role) == (actor.body, actor.role):
+            tasks += overview.tasks
+    return tasks
 
 
-def _with_late_units(answer: Board) -> list[str]:
-    """Return the clusters whose members or heads are late, by code."""
-    owing = {Role.MEMBER.viet, Role.HEAD.viet}
-    return sorted({w.cluster for w in answer.others if w.cluster and w.owed_by in owing})
+def _reminder_letter_urls(hat: Hat, season: str, duties: Board) -> list[tuple[str, str]]:
+    """Return (cluster, URL of a letter) for the secretariat, where members or heads owe work."""
+    if hat.actor.role is not Role.STANDING_BODY:
+        return []
+    role_names = {Role.MEMBER.viet, Role.HEAD.viet}  # `owed_by` is a role's Vietnamese name
+    clusters = {
+        work.cluster for work in duties.others if work.cluster and work.owed_by in role_names
+    }
+    return [
+        (cluster, hat.link(f"/seasons/{season}/clusters/{cluster}/reminder"))
+        for cluster in sorted(clusters)
+    ]
 
 
-def _reminder(ledger: Ledger, hat: Hat, season: str, work: WorkView, on: date) -> str | None:
-    """Return the URL of a prefilled reminder form for the units that have a duty outstanding."""
+def _reminder_form_url(
+    ledger: Ledger, hat: Hat, season: str, work: WorkView, on: date
+) -> str | None:
+    """Return the URL of a prefilled reminder for an outstanding duty, whose code is `urges`."""
     act = "year.remind" if hat.actor.role is Role.STANDING_BODY else "year.urge"
     return work.cluster and hat.offer(
         ledger, act, season=season, cluster=work.cluster, duty=work.urges, units=work.units,

@@ -5,13 +5,14 @@ from dataclasses import replace
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from api.asking import Asked, page_router
-from api.desk.forms.sent import SentForm, read_as
-from api.desk.hats import Hat, Worn
-from api.pages.rendering import Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.desk.forms.submissions import SubmittedForm, read_as
+from api.desk.hats import CurrentHat, Hat
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from ledger.desk.forms.fields import draw_fields
-from ledger.desk.forms.filled import as_typed
-from ledger.desk.forms.form_fields import Filled
+from ledger.desk.forms.form_fields import FormInput
+from ledger.desk.forms.request_body import record_as_fields
 from ledger.desk.signing import letterheads
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel import patterns as re
@@ -26,16 +27,18 @@ _PAPER = re.compile(r"/seasons/[\w-]+/papers/[\w-]+/[\w.-]+", re.ASCII)
 
 
 @router.get("/{office}")
-def letterhead(request: Request, ledger: Asked, hat: Worn, office: Code) -> Response:
+def letterhead(request: Request, ledger: CurrentLedger, hat: CurrentHat, office: Code) -> Response:
     """Return what the office typed last."""
     current = letterheads.letterhead(ledger, office)
-    return _page(request, ledger, hat, office, Filled(as_typed(current.settings)))
+    return _page(request, ledger, hat, office, FormInput(record_as_fields(current.settings)))
 
 
 @router.post("/{office}")
-def save(request: Request, ledger: Asked, hat: Worn, office: Code, sent: SentForm) -> Response:
+def save(
+    request: Request, ledger: CurrentLedger, hat: CurrentHat, office: Code, sent: SubmittedForm
+) -> Response:
     """Store a new version, and lead back to the paper that `paper` and `form` name."""
-    form_data = Filled(sent.typed)
+    form_data = FormInput(sent.typed)
     settings, form_data.faults = read_as(OfficeSettings, form_data)
     if settings is None:
         return _page(request, ledger, hat, office, form_data)
@@ -46,8 +49,8 @@ def save(request: Request, ledger: Asked, hat: Worn, office: Code, sent: SentFor
     return RedirectResponse(hat.link(f"/letterheads/{office}") + "#saved", 303)
 
 
-def _page(request: Request, ledger: Ledger, hat: Hat, office: str, filled: Filled) -> Response:
-    letterheads.expect_own(ledger, office, hat.actor)
+def _page(request: Request, ledger: Ledger, hat: Hat, office: str, filled: FormInput) -> Response:
+    letterheads.expect_may_issue(ledger, office, hat.actor)
     return render(
         request,
         "desk/letterhead.html",

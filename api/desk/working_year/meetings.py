@@ -3,6 +3,7 @@
 Each page («sheet») shows who is invited and what the meeting is about. The cluster's head
 and deputy share its draft. Attendance, agreed scorecards («cards»), votes and nominations
 are recorded atomically by one command («act»). The conference is «tổng kết» in Vietnamese.
+A `hat` is the user in their current role, and `place` holds the command's path parameters.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -14,18 +15,20 @@ from typing import NamedTuple
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
+from api.dependencies import CurrentLedger, page_router
 from api.desk.forms.sharing_state import sharing_state
-from api.desk.forms.sheets import SHEETS, ActSheet, as_stored, shared_or_new_form
-from api.desk.hats import Hat, Worn
-from api.pages.rendering import Page, called, render
+from api.desk.forms.sheets import SHEETS, ActSheet, shared_or_new_form, stored_form_data
+from api.desk.hats import CurrentHat, Hat
+from api.pages.current_page import Page
+from api.pages.filters import called
+from api.pages.rendering import render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
 from ledger.desk.drafts.forms import SHARED_DAYS, Form, Typed
 from ledger.desk.forms.choices import ChoiceGroup, Choices
-from ledger.desk.forms.days import overdue
+from ledger.desk.forms.effective_dates import earliest_missed_deadline
 from ledger.desk.forms.fields import draw_fields
-from ledger.desk.forms.form_fields import GIVEN, Filled, FormField, every
+from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormField, FormInput, walk_fields
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import Code, viet_day
 from ledger.ledger import Ledger
@@ -36,8 +39,8 @@ from ledger.questions.working_year.cluster_meeting import (
     MemberThere,
     cluster_meeting,
 )
+from ledger.rulebook.meeting_requirements import VIET_DELEGATE_KIND, VIET_ITEM
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.sessions import VIET_ITEM, VIET_PART
 from ledger.rulebook.steps import agreeing_meeting
 
 router = page_router("/desk/{hat}")
@@ -63,22 +66,24 @@ class MemberRow(NamedTuple):
     member: MemberThere
     disputed: Mapping[str, str]
     """Maps each criterion under an open dispute to the dispute's code."""
-    result: int = 0
+    vote_row: int = 0
     """The number of its row among the votes."""
-    card: int = 0
+    card_row: int = 0
     """The number of its row among the cards."""
 
 
 @router.get(_PATHS[PREPARATORY])
 def preparatory(
-    request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code
+    request: Request, ledger: CurrentLedger, hat: CurrentHat, season: Code, cluster: Code
 ) -> Response:
     """Return the sheet of the preparatory meeting, with the draft that its leaders share."""
     return _page(request, ledger, hat, PREPARATORY, {"season": season, "cluster": cluster})
 
 
 @router.get(_PATHS[CONFERENCE])
-def conference(request: Request, ledger: Asked, hat: Worn, season: Code, cluster: Code) -> Response:
+def conference(
+    request: Request, ledger: CurrentLedger, hat: CurrentHat, season: Code, cluster: Code
+) -> Response:
     """Return the sheet of the year-end conference, with the draft that its leaders share."""
     return _page(request, ledger, hat, CONFERENCE, {"season": season, "cluster": cluster})
 
@@ -87,10 +92,10 @@ def _page(
     request: Request, ledger: Ledger, hat: Hat, act: str, place: Mapping[str, str]
 ) -> Response:
     form = shared_or_new_form(ledger, hat, act, place)
-    return draw(request, ledger, hat, form, as_stored(ledger, form))
+    return draw(request, ledger, hat, form, stored_form_data(ledger, form))
 
 
-def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Filled) -> Response:
+def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: FormInput) -> Response:
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, cluster = form.place["season"], form.place["cluster"]
     action, kind = ACTIONS[form.act], KINDS[form.act]
@@ -112,19 +117,21 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
         hat=hat,
         names=names,
         form=form,
-        overdue=overdue(ledger, form),
+        overdue=earliest_missed_deadline(ledger, form),
         action=action,
         answer=answer,
         filled=form_data,
         rows=rows,
-        settled=_numbers(form_data, "settled", "dispute", [row.dispute for row in answer.disputes]),
+        settled=_row_numbers(
+            form_data, "settled", "dispute", [row.dispute for row in answer.disputes]
+        ),
         preparatory=form.act == PREPARATORY,
         agrees=is_usual or (choices.rules.scoring.agreed and has_open_card),
         is_usual=is_usual,
         attendance=[fields[name] for name in _ATTENDANCE if name in fields],
         minutes=[fields[name] for name in _MINUTES if name in fields],
         changes=[fields[name] for name in ("lines", "reason") if name in fields],
-        parts=VIET_PART,
+        parts=VIET_DELEGATE_KIND,
         items=_items(answer),
         levels={code: choices.rules.award_name(code) for code in choices.rules.rank},
         nominable=choices.names("requestable-award"),
@@ -139,7 +146,7 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Fill
 
 
 def _adapt_field(field: FormField, answer: ClusterMeeting) -> FormField:
-    """Relabel the date field, and remove the cluster's members from the choice of guests."""
+    """Relabel the date field; fold the guests field away, without the cluster's members."""
     if field.name == "on":
         return replace(field, label="Ngày họp")
     if field.name != "guests":
@@ -155,16 +162,16 @@ def _adapt_field(field: FormField, answer: ClusterMeeting) -> FormField:
 
 
 def _items(answer: ClusterMeeting) -> Mapping[str, str]:
-    """Return the labels of the agenda items to offer, by code, the prescribed ones first."""
+    """Return agenda labels by code: the prescribed items, or `SCORES_AGREED`, then `OTHER`."""
     agenda = answer.agenda or ("SCORES_AGREED",)
     return {item: VIET_ITEM[item] for item in (*agenda, "OTHER")}
 
 
-def _rows(answer: ClusterMeeting, form_data: Filled) -> list[MemberRow]:
+def _rows(answer: ClusterMeeting, form_data: FormInput) -> list[MemberRow]:
     """Return the members, each with the same number as in the stored form."""
     units = [member.unit for member in answer.members]
-    attendance = _numbers(form_data, "attendance", "unit", units)
-    votes, cards = (_numbers(form_data, rows, "unit", units) for rows in ("elected", "cards"))
+    attendance = _row_numbers(form_data, "attendance", "unit", units)
+    votes, cards = (_row_numbers(form_data, rows, "unit", units) for rows in ("elected", "cards"))
     rows = []
     for member in answer.members:
         open_disputes = {
@@ -177,11 +184,13 @@ def _rows(answer: ClusterMeeting, form_data: Filled) -> list[MemberRow]:
     return rows
 
 
-def _numbers(form_data: Filled, rows: str, subject: str, codes: Sequence[str]) -> dict[str, int]:
+def _row_numbers(
+    form_data: FormInput, rows: str, subject: str, codes: Sequence[str]
+) -> dict[str, int]:
     """Map each code to a row number: its stored one, else its index if free, else a new one."""
     stored_numbers = {
         code: number
-        for number in form_data.rows(rows)
+        for number in form_data.row_numbers(rows)
         if (code := form_data.value(f"{rows}.{number}.{subject}"))
     }
     free = count(max((len(codes), *stored_numbers.values())) + 1)
@@ -191,7 +200,7 @@ def _numbers(form_data: Filled, rows: str, subject: str, codes: Sequence[str]) -
     }
 
 
-def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
+def initial_values(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Typed:
     """Return a new form's values: everybody invited attended, and reviewed scorecards are agreed.
 
     Open disputes stay open for the council. No votes are prefilled; the only awards are those by
@@ -206,7 +215,7 @@ def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Type
     if answer.head:
         inputs.append(("chair", answer.head))
     inputs += [("guests", guest) for guest in answer.guests]
-    rows = _rows(answer, Filled())
+    rows = _rows(answer, FormInput())
     for row in rows:
         inputs += _attendance_fields(row)
     if KINDS[act] == agreeing_meeting(choices.rules):
@@ -218,7 +227,7 @@ def begin(act: str, ledger: Ledger, by: Actor, place: Mapping[str, str]) -> Type
 
 def _attendance_fields(row: MemberRow) -> Iterator[tuple[str, str]]:
     name = f"attendance.{row.number}."
-    yield f"{name}{GIVEN}", "unit"
+    yield f"{name}{PREFILLED_MARKER}", "unit"
     yield f"{name}unit", row.member.unit
     yield from ((f"{name}came", part) for part in row.member.sends or ("LEADER",))
 
@@ -232,7 +241,7 @@ def _agreement_fields(answer: ClusterMeeting, rows: list[MemberRow]) -> Iterator
                 yield f"{name}seen", str(row.member.total)
             yield from ((f"{name}unsettled", criterion) for criterion in row.disputed)
     for number, matter in enumerate(answer.disputes):
-        yield f"settled.{number}.{GIVEN}", "dispute"
+        yield f"settled.{number}.{PREFILLED_MARKER}", "dispute"
         yield f"settled.{number}.dispute", matter.dispute
 
 
@@ -245,7 +254,7 @@ def _election_fields(
     """
     yield from (("items", item) for item in answer.agenda if item != "LEADERSHIP_INTRODUCED")
     for row in rows:
-        yield f"elected.{row.number}.{GIVEN}", "unit"
+        yield f"elected.{row.number}.{PREFILLED_MARKER}", "unit"
         yield f"elected.{row.number}.unit", row.member.unit
         awards = [code for code in row.member.by_place if code in rules.requestable]
         if awards and not row.member.nominated:
@@ -253,7 +262,7 @@ def _election_fields(
             yield f"elected.{row.number}.level", level
             yield from ((f"elected.{row.number}.titles", title) for title in titles)
     for number, role in enumerate(("HEAD", "DEPUTY")):
-        yield f"introduced.{number}.{GIVEN}", "role"
+        yield f"introduced.{number}.{PREFILLED_MARKER}", "role"
         yield f"introduced.{number}.role", role
     if later := a_year_later(answer.season):
         yield "for_season", later
@@ -272,7 +281,7 @@ def without_unticked_cards(inputs: Typed) -> Typed:
 
 
 def _faults(
-    form_data: Filled,
+    form_data: FormInput,
     fields: Mapping[str, FormField],
     rows: list[MemberRow],
     names: Mapping[str, str],
@@ -283,11 +292,11 @@ def _faults(
         for row in rows
         for table, number in (
             ("attendance", row.number),
-            ("cards", row.card),
-            ("elected", row.result),
+            ("cards", row.card_row),
+            ("elected", row.vote_row),
         )
     }
-    labels = {field.name: field.label for field in every([*fields.values()])}
+    labels = {field.name: field.label for field in walk_fields([*fields.values()])}
     for name, messages in form_data.faults.items():
         line = ".".join(name.split(".")[:2])
         unit = units.get(line)
@@ -298,4 +307,4 @@ def _faults(
 
 
 for _act, _path in _PATHS.items():
-    SHEETS[_act] = ActSheet(_path, draw, without_unticked_cards, partial(begin, _act))
+    SHEETS[_act] = ActSheet(_path, draw, without_unticked_cards, partial(initial_values, _act))

@@ -1,10 +1,15 @@
-"""The page of the awards that were based on points which have changed since."""
+"""The page of the awards that were based on points which have changed since.
+
+`cut` is the point in time that is asked for, and a "reckoning" is the ledger's state at it. "Debts"
+are outstanding tasks, such as an award that its grantor must cancel.
+"""
 
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.pages.rendering import CutAsked, Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.pages.current_page import Page
+from api.pages.rendering import CutAsked, render
 from ledger.kernel.values import Code
 from ledger.questions.awarding.changed_awards import changed_awards
 from ledger.questions.organising.directory import names_in_season, season_listed
@@ -14,7 +19,9 @@ router = page_router()
 
 
 @router.get("/seasons/{season}/awards/changed")
-def changed_awards_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+def changed_awards_page(
+    request: Request, ledger: CurrentLedger, season: Code, cut: CutAsked
+) -> Response:
     """Return each such award with the figure then and now, and what changed it."""
     season_info = season_listed(ledger, season)
     title = "Khen thưởng dựa trên số điểm đã thay đổi"

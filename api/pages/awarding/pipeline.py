@@ -8,12 +8,8 @@ from collections.abc import Sequence
 from itertools import groupby
 from typing import Literal, NamedTuple
 
-from ledger.questions.awarding.award_register import (
-    MENDED,
-    AwardRegister,
-    AwardTold,
-    asks_for_files,
-)
+from ledger.questions.awarding.award_register import asks_for_files
+from ledger.questions.awarding.award_views import MENDED, AwardRegister, AwardTold
 from ledger.rulebook.regulation import Regulation
 
 Mark = Literal["done", "needless", "fault", "todo"]
@@ -68,12 +64,12 @@ class Pipeline(NamedTuple):
     merged: bool
 
     @property
-    def dropped(self) -> int:
+    def dropped_count(self) -> int:
         """Return how many nominations ended without a proposal."""
         return sum(bool(award.dropped) for column in self.columns for award in column.awards)
 
-    def past(self, step: str) -> list[AwardTold]:
-        """Return the awards for which a step is done."""
+    def awards_past(self, step: str) -> list[AwardTold]:
+        """Return the awards whose mark at a step is "done": not at fault, and not needless."""
         return [a for column in self.columns if column.marks[step] == "done" for a in column.awards]
 
 
@@ -91,21 +87,24 @@ def marks_of(award: AwardTold, rules: Regulation, *, files: bool) -> dict[str, M
         "PROPOSED": is_proposed or None,
         "GRANTED": is_granted or None,
     }
+    # MENDED means that a condition was unmet when the award was considered, but is met now.
     faults = {_STEP_OF.get(c.code, "CONDITIONS") for c in award.faults if c.code != MENDED}
     rule = rules.award(award.level)
-    ahead = {*(rule.before if rule else ()), "CONDITIONS", "PROPOSED", "GRANTED"}
+    expected_steps = {*(rule.before if rule else ()), "CONDITIONS", "PROPOSED", "GRANTED"}
     if files:
-        ahead.add("FILE")
+        expected_steps.add("FILE")
     has_ended = award.dropped or award.ended
     if has_ended or award.status not in {"PREPARED", "NOMINATED", "PROPOSED", "DEFERRED"}:
-        ahead = set()
+        expected_steps = set()
     elif is_proposed:
-        ahead.discard("NOMINATED")
+        expected_steps.discard("NOMINATED")
 
     def mark(step: str) -> Mark:
         if step in faults or met[step] is False:
             return "fault"
-        return "done" if met[step] else "todo" if step in ahead else "needless"
+        if met[step]:
+            return "done"
+        return "todo" if step in expected_steps else "needless"
 
     return {step: mark(step) for step in STEPS}
 
@@ -138,6 +137,7 @@ def _columns(award_marks: Sequence[tuple[AwardTold, dict[str, Mark]]]) -> tuple[
     else:
         groups = [[pair] for pair in furthest_first]
     weights = [max(len(group), len(award_marks) / _COLUMNS) for group in groups]
+    # No single award is wider than a quarter of the chart. The gap is 22 % of the narrowest column.
     total_weight = max(sum(weights), 4)
     gap = min(weights, default=0) * 22 / total_weight
     columns, left_edge = [], 0.0

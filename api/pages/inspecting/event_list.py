@@ -13,9 +13,10 @@ from pydantic import ValidationError
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
+from api.dependencies import CurrentLedger, page_router
 from api.downloads import dated_name, download
-from api.pages.rendering import CutAsked, Page, PageCut, address, render
+from api.pages.current_page import Page, address
+from api.pages.rendering import CutAsked, PageCut, render
 from ledger.exports.workbooks.events import sheet_of_events
 from ledger.exports.workbooks.sheet import CSV, XLSX, Tab, csv_text, workbook
 from ledger.kernel import patterns as re
@@ -26,17 +27,17 @@ from ledger.kernel.values import Code
 from ledger.ledger import Ledger
 from ledger.questions.answer import CutTold
 from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.inspecting.entries import bodies_entered_for
 from ledger.questions.inspecting.event_list import (
     CHANGES,
     KINDS,
     ORDERS,
+    EventListFilter,
     Sorting,
-    Wanted,
     event_list,
-    whole_list,
+    whole_event_list,
 )
-from ledger.questions.organising.clauses import event_clauses, rules_at_hand
+from ledger.questions.inspecting.proxy_entries import bodies_entered_for
+from ledger.questions.organising.clauses import event_clauses, rules_for_wording
 from ledger.questions.organising.directory import (
     NamesView,
     SeasonListed,
@@ -45,8 +46,8 @@ from ledger.questions.organising.directory import (
     season_listed,
     units_in_season,
 )
-from ledger.questions.organising.officials import with_official
-from ledger.questions.plain_words import role_at
+from ledger.questions.organising.officials import with_official_qualifier
+from ledger.questions.plain_words import role_with_workplace
 
 router = page_router()
 
@@ -72,24 +73,24 @@ FIELDS = {
     "unexplained": "Làm đổi điểm mà không ghi lý do hay văn bản",
     "entered": "Do Thường trực ghi thay nơi khác",
 }
-"""The filters, in the order of the form, by the names of `Wanted`."""
+"""The filters, in the order of the form, by the names of `EventListFilter`."""
 
 
 _ROWS = 25
 _TICKS = ("late", "after_notice", "own_unit", "unexplained", "entered")
 
 
-class ListAsked(NamedTuple):
+class ListQuery(NamedTuple):
     """A parsed query string: the filters as typed and as parsed, sorting, page and errors."""
 
     typed: Mapping[str, str]
-    wanted: Wanted
+    event_filter: EventListFilter
     sorting: Sorting
     page: int
     faults: Mapping[str, str]
 
 
-def asked_in(query: Mapping[str, str]) -> ListAsked:
+def parse_list_query(query: Mapping[str, str]) -> ListQuery:
     """Parse the list's query string. Empty fields are ignored; 12/2024 means that whole month.
 
     If `since` is a month and `until` is missing, the list ends with that month.
@@ -101,16 +102,16 @@ def asked_in(query: Mapping[str, str]) -> ListAsked:
     values: dict[str, Any] = {name: _parse_filter(name, value) for name, value in inputs.items()}
     faults = {}
     try:
-        event_filter = Wanted.model_validate({**values, "without_setup": "late" in values})
+        event_filter = EventListFilter.model_validate({**values, "without_setup": "late" in values})
     except ValidationError as error:
         faults = {str(d["loc"][0]): in_vietnamese(dict(d)) for d in error.errors()}
         faults |= dict.fromkeys(faults.keys() & {"since", "until"}, _NO_DAY)
-        event_filter = Wanted()
+        event_filter = EventListFilter()
     sort_key = query.get("sort", "")
     sorting = Sorting(sort_key if sort_key in ORDERS else "RECORDED", query.get("order") != "asc")  # type: ignore[arg-type]
     page = query.get("page", "")
     number = int(page) if re.fullmatch(r"[1-9]\d{0,5}", page) else 1
-    return ListAsked(inputs, event_filter, sorting, number, faults)
+    return ListQuery(inputs, event_filter, sorting, number, faults)
 
 
 def _parse_filter(name: str, value: str) -> object:
@@ -128,7 +129,7 @@ def _parse_filter(name: str, value: str) -> object:
 
 
 def day_typed(value: str) -> date | None:
-    """Return a day as people type it, 5/12/2024 or 2024-12-05; None if it is none."""
+    """Parse a day typed as 5/12/2024 or 2024-12-05; None if it is not a valid date."""
     if viet := _VIET_DAY.fullmatch(value.strip()):
         return _day(int(viet[1]), int(viet[2]), int(viet[3]))
     if iso := _ISO_DAY.fullmatch(value.strip()):
@@ -150,45 +151,45 @@ def _last_of_month(first: date) -> date:
 class ListLinks:
     """Addresses of the same list, changed in one respect."""
 
-    def __init__(self, path: str, list_query: ListAsked, cut: PageCut) -> None:
+    def __init__(self, path: str, list_query: ListQuery, cut: PageCut) -> None:
         """Take what the present page was asked for."""
         page = Page("", *cut)
         self.path = path
-        self._now: dict[str, str] = dict(list_query.typed)
-        self._now |= {"as_of": page.moment} if page.moment else {}
-        self._now |= {"valid_on": cut.valid_on.isoformat()} if cut.valid_on else {}
+        self._parameters: dict[str, str] = dict(list_query.typed)
+        self._parameters |= {"as_of": page.moment} if page.moment else {}
+        self._parameters |= {"valid_on": cut.valid_on.isoformat()} if cut.valid_on else {}
         if (list_query.sorting.by, list_query.sorting.descending) != ("RECORDED", True):
-            self._now["sort"] = list_query.sorting.by
-            self._now["order"] = "desc" if list_query.sorting.descending else "asc"
+            self._parameters["sort"] = list_query.sorting.by
+            self._parameters["order"] = "desc" if list_query.sorting.descending else "asc"
         self._sorting = list_query.sorting
 
     def to(self, leaf: str = "", **changes: str) -> str:
         """Return the address with some values changed; an empty value is left out."""
-        query = {name: value for name, value in (self._now | changes).items() if value}
+        query = {name: value for name, value in (self._parameters | changes).items() if value}
         return address(self.path + leaf) + (f"?{urlencode(query)}" if query else "")
 
-    def sorted(self, sort_key: str) -> str:
+    def sorted_by(self, sort_key: str) -> str:
         """Return the URL that sorts by a key, reversing the order if already sorted by it."""
         descending = not self._sorting.descending if self._sorting.by == sort_key else True
         return self.to(sort=sort_key, order="desc" if descending else "asc")
 
     def direction(self, sort_key: str) -> str | None:
-        """Return in which direction the list is sorted by something; None if it is not."""
+        """Return "ascending" or "descending" if the list is sorted by `sort_key`, else None."""
         if self._sorting.by != sort_key:
             return None
         return "descending" if self._sorting.descending else "ascending"
 
 
 @router.get("/seasons/{season}/events")
-def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+def events_page(request: Request, ledger: CurrentLedger, season: Code, cut: CutAsked) -> Response:
     """Return a page of the events of a season that an address asks for."""
-    list_query = asked_in(request.query_params)
+    list_query = parse_list_query(request.query_params)
     names = names_in_season(ledger, season, **cut._asdict())
     season_info = season_listed(ledger, season)
     answer = event_list(
         ledger,
         season,
-        list_query.wanted,
+        list_query.event_filter,
         list_query.sorting,
         page=list_query.page,
         size=_ROWS,
@@ -199,9 +200,8 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
     choices = _choices(ledger, season_info, names, caller.person if caller else "")
     # Keep a typed value selectable even if it is no longer an option, such as a unit that left.
     for name in choices.keys() & list_query.typed.keys():
-        choices[name].setdefault(
-            list_query.typed[name], names.get(list_query.typed[name], list_query.typed[name])
-        )
+        value = list_query.typed[name]
+        choices[name].setdefault(value, names.get(value, value))
     return render(
         request,
         "event_list.html",
@@ -221,7 +221,9 @@ def events_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) ->
 
 
 @router.get("/seasons/{season}/events.xlsx")
-def events_as_workbook(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+def events_as_workbook(
+    request: Request, ledger: CurrentLedger, season: Code, cut: CutAsked
+) -> Response:
     """Return all events that an address asks for as a spreadsheet."""
     sheet, as_of = _sheet(request, ledger, season, cut)
     ledger.expect_verified()
@@ -231,7 +233,7 @@ def events_as_workbook(request: Request, ledger: Asked, season: Code, cut: CutAs
 
 
 @router.get("/seasons/{season}/events.csv")
-def events_as_csv(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+def events_as_csv(request: Request, ledger: CurrentLedger, season: Code, cut: CutAsked) -> Response:
     """Return all events that an address asks for as CSV."""
     sheet, as_of = _sheet(request, ledger, season, cut)
     ledger.expect_verified()
@@ -243,14 +245,16 @@ def _sheet(request: Request, ledger: Ledger, season: str, cut: PageCut) -> tuple
 
     Raises Invalid if a filter cannot be parsed.
     """
-    list_query = asked_in(request.query_params)
+    list_query = parse_list_query(request.query_params)
     if list_query.faults:
         raise Invalid(
             "; ".join(f"{FIELDS[name]}: {says}" for name, says in list_query.faults.items())
         )
-    answer = whole_list(ledger, season, list_query.wanted, list_query.sorting, **cut._asdict())
+    answer = whole_event_list(
+        ledger, season, list_query.event_filter, list_query.sorting, **cut._asdict()
+    )
     names = names_in_season(ledger, season, **cut._asdict())
-    is_shipped = rules_at_hand(ledger, season).is_shipped
+    is_shipped = rules_for_wording(ledger, season).is_shipped
     clauses = None if is_shipped else event_clauses(ledger, answer.events)
     return sheet_of_events(with_objections(ledger, answer), names, clauses), answer.as_of
 
@@ -279,12 +283,12 @@ def _describe_filter(name: str, value: str, choices: Mapping[str, Mapping[str, s
     return choice_name if name == "cluster" else f"{label} {choice_name}"
 
 
-def _trail(season: str, list_query: ListAsked, names: NamesView) -> tuple[tuple[str, str], ...]:
+def _trail(season: str, list_query: ListQuery, names: NamesView) -> tuple[tuple[str, str], ...]:
     season_path = f"/seasons/{season}"
     trail = []
-    if cluster := list_query.wanted.cluster:
+    if cluster := list_query.event_filter.cluster:
         trail.append((names.get(cluster, cluster), f"{season_path}/clusters/{cluster}/standings"))
-    if unit := list_query.wanted.unit:
+    if unit := list_query.event_filter.unit:
         trail.append((names.get(unit, unit), f"{season_path}/units/{unit}/scorecard"))
     return (*trail, ("Các việc đã ghi", f"{season_path}/events"))
 
@@ -296,11 +300,14 @@ def _choices(
     clusters = {c.cluster: c.name for c in season.clusters}
     persons = {
         person.person: "; ".join(
-            dict.fromkeys(role_at(r.role.viet, names.get(r.body, r.body)) for r in person.roles)
+            dict.fromkeys(
+                role_with_workplace(held_role.role.viet, names.get(held_role.body, held_role.body))
+                for held_role in person.roles
+            )
         )
         for person in people(ledger)
     }
-    rules = rules_at_hand(ledger, season.season)
+    rules = rules_for_wording(ledger, season.season)
     members = units_in_season(ledger, season.season)
     units = {unit: names.get(unit, unit) for codes in members.values() for unit in codes}
     return {
@@ -308,7 +315,7 @@ def _choices(
         "unit": dict(sorted(units.items(), key=lambda unit: unit[1])),
         "entered_for": {code: names.get(code, code) for code in bodies_entered_for(ledger)},
         "person": {
-            person: with_official(ledger, roles_text, person, reader)
+            person: with_official_qualifier(ledger, roles_text, person, reader)
             for person, roles_text in sorted(persons.items(), key=lambda pair: pair[1])
         },
         "role": {

@@ -3,15 +3,16 @@
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.pages.rendering import Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.pages.current_page import Page
+from api.pages.rendering import render
 from ledger.questions.inspecting.proof import log_state_view
 
 router = page_router()
 
 
 @router.get("/log")
-def log_page(request: Request, ledger: Asked) -> Response:
+def log_page(request: Request, ledger: CurrentLedger) -> Response:
     """Return the page of the transparency log."""
     title = "Nhật ký minh bạch"
     return render(

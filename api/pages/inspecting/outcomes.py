@@ -7,13 +7,14 @@ score. The effect of a document is found by a what-if simulation.
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.pages.rendering import CutAsked, Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.pages.current_page import Page
+from api.pages.rendering import CutAsked, render
 from ledger.kernel.values import Code
 from ledger.questions.awarding.outcome_changes import (
     BASELINES,
     SeasonOutcomes,
-    moved_said,
+    changed_units_heading,
     winners_and_losers,
 )
 from ledger.questions.awarding.outcomes import BaselineKind
@@ -27,7 +28,7 @@ _CLUSTERS_AT_ONCE = 12
 @router.get("/seasons/{season}/outcomes")
 def outcomes_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     cut: CutAsked,
     cluster: str = "",
@@ -35,7 +36,7 @@ def outcomes_page(
 ) -> Response:
     """Return the units whose outcome differs from that at a baseline, each with its causes."""
     outcomes = SeasonOutcomes(ledger, season, *cut, cluster or None)
-    moved_units = outcomes.moved_since(since)
+    moved_units = outcomes.changed_since(since)
     clusters = sorted({unit.history.cluster for unit in moved_units})
     is_long = len(clusters) > _CLUSTERS_AT_ONCE
     rows = [] if is_long else outcomes.rows(moved_units)
@@ -48,12 +49,12 @@ def outcomes_page(
         since=since,
         baselines=BASELINES,
         answer=outcomes.answer,
-        heading=moved_said(len(moved_units), since),
+        heading=changed_units_heading(len(moved_units), since),
         lead=winners_and_losers(rows),
         rows={row.unit: row for row in rows},
         losers=outcomes.table(row for row in rows if not row.gained),
         gainers=outcomes.table(row for row in rows if row.gained),
         clusters=clusters if is_long else (),
-        undone=outcomes.undone(),
+        undone=outcomes.units_changed_back(),
         names=names_in_season(ledger, season, *cut),
     )

@@ -1,4 +1,4 @@
-"""The search page, and the pages of what has no other page: a document, a person, a body."""
+"""The search page, and the pages of documents, files, persons and organisations ("bodies")."""
 
 from collections.abc import Mapping
 from typing import Annotated, NamedTuple
@@ -7,12 +7,13 @@ from fastapi import Path, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, Sees, caller_of, page_router
-from api.pages.menu import season_asked, usual_season
-from api.pages.rendering import CutAsked, Page, render
+from api.dependencies import CurrentLedger, CurrentSeer, caller_of, page_router
+from api.pages.current_page import Page
+from api.pages.menu import default_season, requested_season
+from api.pages.rendering import CutAsked, render
 from api.pages.viewpoint import day_of
 from api.routes.files import ReadableFile
-from ledger.aggregates.name_register import ERASED
+from ledger.aggregates.name_register import ERASED_NAME_LABEL
 from ledger.kernel.actors import Role
 from ledger.kernel.values import Code
 from ledger.ledger import Ledger
@@ -23,7 +24,7 @@ from ledger.questions.organising.body import body, terms_led
 from ledger.questions.organising.directory import directory, names_over_time
 from ledger.questions.organising.officials import official_called
 from ledger.questions.organising.person_record import person
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 
 router = page_router()
 
@@ -42,20 +43,20 @@ HEADINGS = {
 """The heading for each kind of search result."""
 
 
-class Way(NamedTuple):
+class ResultLink(NamedTuple):
     """A link for a search result: its label, path and query parameters."""
 
     name: str
     path: str
-    asked: Mapping[str, str] = {}
+    query: Mapping[str, str] = {}
 
 
 @router.get("/search")
 def search_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     cut: CutAsked,
-    to: Sees,
+    to: CurrentSeer,
     q: Annotated[str, Query(max_length=MOST_LETTERS)] = "",
 ) -> Response:
     """Return what was found for some words, each with where the words were found."""
@@ -67,57 +68,57 @@ def search_page(
         answer=answer,
         names=names_over_time(ledger, None, None),
         headings=HEADINGS,
-        ways=ways,
+        ways=result_links,
         total=sum(len(hits.found) for hits in answer.hits),
     )
 
 
-def ways(hit: Hit) -> list[Way]:
+def result_links(hit: Hit) -> list[ResultLink]:
     """Return the links for a search result, the most useful first."""
     season, code = f"/seasons/{hit.season}", hit.code
     seasonless = {
-        "person": [Way("Vai trò và việc đã ghi", f"/persons/{code}")],
-        "paper": [Way("Các việc dựa trên văn bản này", f"/documents/{code}")],
-        "reason": [Way("Việc có lý do này", f"/events/{hit.at}")],
+        "person": [ResultLink("Vai trò và việc đã ghi", f"/persons/{code}")],
+        "paper": [ResultLink("Các việc dựa trên văn bản này", f"/documents/{code}")],
+        "reason": [ResultLink("Việc có lý do này", f"/events/{hit.at}")],
     }
     of_season = {
         "unit": [
-            Way("Phiếu chấm điểm", f"{season}/units/{code}/scorecard"),
-            Way("Lịch sử", f"{season}/units/{code}/history"),
-            Way("Tên gọi, người làm việc", f"/bodies/{code}"),
+            ResultLink("Phiếu chấm điểm", f"{season}/units/{code}/scorecard"),
+            ResultLink("Lịch sử", f"{season}/units/{code}/history"),
+            ResultLink("Tên gọi, người làm việc", f"/bodies/{code}"),
         ],
         "cluster": [
-            Way("Bảng điểm", f"{season}/clusters/{code}/standings"),
-            Way("Lịch nghĩa vụ", f"{season}/clusters/{code}/calendar"),
-            Way("Phát hiện", f"{season}/clusters/{code}/findings"),
+            ResultLink("Bảng điểm", f"{season}/clusters/{code}/standings"),
+            ResultLink("Lịch nghĩa vụ", f"{season}/clusters/{code}/calendar"),
+            ResultLink("Phát hiện", f"{season}/clusters/{code}/findings"),
         ],
         "leader": [
-            Way("Người làm việc của đơn vị", f"/bodies/{hit.of}"),
-            Way("Bảng điểm của cụm, khối", f"{season}/clusters/{code}/standings"),
+            ResultLink("Người làm việc của đơn vị", f"/bodies/{hit.of}"),
+            ResultLink("Bảng điểm của cụm, khối", f"{season}/clusters/{code}/standings"),
         ],
-        "dispute": [Way("Ý kiến này", f"{season}/disputes/{code}")],
+        "dispute": [ResultLink("Ý kiến này", f"{season}/disputes/{code}")],
         "criterion": [
-            Way("Các việc về tiêu chí này", f"{season}/events", {"criterion": code}),
-            Way("Bộ tiêu chí", f"/events/{hit.at}"),
+            ResultLink("Các việc về tiêu chí này", f"{season}/events", {"criterion": code}),
+            ResultLink("Bộ tiêu chí", f"/events/{hit.at}"),
         ],
     }
     if hit.is_void:
-        return [Way("Lần ghi nhầm", f"/events/{hit.at}")]
-    body = [Way("Tên gọi, người làm việc", f"/bodies/{code}")]
-    return seasonless.get(hit.kind) or (of_season.get(hit.kind) if hit.season else None) or body
+        return [ResultLink("Lần ghi nhầm", f"/events/{hit.at}")]
+    links_by_kind = seasonless | of_season if hit.season else seasonless
+    return links_by_kind.get(hit.kind, [ResultLink("Tên gọi, người làm việc", f"/bodies/{code}")])
 
 
 @router.get("/documents/{code}")
 def document_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     code: Annotated[str, Path(pattern="^[0-9a-f]{16}$")],
     cut: CutAsked,
 ) -> Response:
     """Return a document, with every event that names it."""
-    running = at_work(ledger, caller_of(request).person, ledger.today()).season
+    running = work_context(ledger, caller_of(request).person, ledger.today()).season
     day = cut.valid_on or day_of(cut.as_of)
-    season = season_asked(request) or usual_season(ledger, running, day)
+    season = requested_season(request) or default_season(ledger, running, day)
     answer = document(ledger, code, season=season, as_of=cut.as_of)
     title = answer.written[0].printed
     return render(
@@ -136,7 +137,7 @@ def document_page(
 
 
 @router.get("/files/{sha256}")
-def file_page(request: Request, ledger: Asked, sha256: ReadableFile) -> Response:
+def file_page(request: Request, ledger: CurrentLedger, sha256: ReadableFile) -> Response:
     """Return the verdict on a file's signatures, and who cites it."""
     return render(
         request,
@@ -150,13 +151,19 @@ def file_page(request: Request, ledger: Asked, sha256: ReadableFile) -> Response
 
 
 @router.get("/persons/{who}")
-def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: Sees) -> Response:
+def person_page(
+    request: Request, ledger: CurrentLedger, who: Code, cut: CutAsked, to: CurrentSeer
+) -> Response:
     """Return a person by code, with their roles and the way to what they recorded."""
     answer = person(ledger, who, as_of=cut.as_of, to=to)
     caller = getattr(request.state, "caller", None)
     official_title = official_called(ledger, who, caller.person if caller else "")
     title = official_title or "Người không có vai trò trong sổ"
-    title = f"{title}: tên {ERASED}" if answer.name == ERASED else answer.name or title
+    title = (
+        f"{title}: tên {ERASED_NAME_LABEL}"
+        if answer.name == ERASED_NAME_LABEL
+        else answer.name or title
+    )
     return render(
         request,
         "person.html",
@@ -173,7 +180,7 @@ def person_page(request: Request, ledger: Asked, who: Code, cut: CutAsked, to: S
 
 
 @router.get("/bodies/{code}")
-def body_page(request: Request, ledger: Asked, code: Code, _: CutAsked) -> Response:
+def body_page(request: Request, ledger: CurrentLedger, code: Code, _: CutAsked) -> Response:
     """Return a unit, office, council or cluster, with its names and its people."""
     answer = body(ledger, code)
     title = answer.names[-1].name

@@ -12,20 +12,21 @@ from pydantic import ValidationError
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.pages.rendering import CutAsked, Page, PageCut, render
-from ledger.desk.forms.adoptions import regulations_named
+from api.dependencies import CurrentLedger, page_router
+from api.pages.current_page import Page
+from api.pages.rendering import CutAsked, PageCut, render
+from ledger.desk.forms.adoptions import regulation_labels
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.kernel.values import Code, Points, points, viet
 from ledger.ledger import Ledger
 from ledger.questions.answer import unknown_season
 from ledger.questions.disagreements.dispute import dispute as dispute_of
 from ledger.questions.disagreements.hearing_sheet import scored_line
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.organising.directory import directory, names_in_season
-from ledger.questions.plain_words import plainly
+from ledger.questions.plain_words import reword_plainly
 from ledger.questions.scoring.card_page import awards_on_card
-from ledger.questions.supposing.left_out import named_events
+from ledger.questions.supposing.omitted_events import named_events
 from ledger.questions.supposing.scenario import (
     DeductReprimand,
     Scenario,
@@ -33,24 +34,26 @@ from ledger.questions.supposing.scenario import (
     Supposed,
     UpholdDisagreement,
 )
-from ledger.questions.supposing.supposed_words import supposed_heading, supposed_table
 from ledger.questions.supposing.what_if import Supposition, what_if
+from ledger.questions.supposing.what_if_table import supposed_heading, supposed_table
 
 router = page_router()
 
 
 class SupposedPoints(NamedTuple):
-    """What is supposed: the criterion, its present points, and what was typed instead."""
+    """The what-if form: a criterion, its current points, the points typed, and any error."""
 
     criterion: str
     name: str
-    now: Points | None
+    current_points: Points | None
     typed: str
     fault: str = ""
 
 
 @router.get("/seasons/{season}/disputes/{dispute}/what-if")
-def upheld(request: Request, ledger: Asked, season: Code, dispute: Code, cut: CutAsked) -> Response:
+def upheld(
+    request: Request, ledger: CurrentLedger, season: Code, dispute: Code, cut: CutAsked
+) -> Response:
     """Return what would follow if the council gave a unit the points that it claims."""
     disagreement = dispute_of(ledger, season, dispute, **cut._asdict())
     unit, criterion = disagreement.matter.unit, disagreement.matter.criterion
@@ -58,7 +61,7 @@ def upheld(request: Request, ledger: Asked, season: Code, dispute: Code, cut: Cu
         raise Refused(f"ý kiến {dispute} không đề nghị một số điểm cụ thể nên không tính thử được")
     decision = UpholdDisagreement(kind="UPHOLD_DISAGREEMENT", disagreement=dispute)
     answer = _simulate(ledger, season, decision, cut)
-    title = plainly(f"Nếu ý kiến về tiêu chí {criterion} được chấp nhận")
+    title = reword_plainly(f"Nếu ý kiến về tiêu chí {criterion} được chấp nhận")
     question = _question(ledger, season, unit, criterion, cut, viet(disagreement.claimed))
     return _page(request, ledger, title, season, unit, cut, question, answer)
 
@@ -66,7 +69,7 @@ def upheld(request: Request, ledger: Asked, season: Code, dispute: Code, cut: Cu
 @router.get("/seasons/{season}/units/{unit}/what-if")
 def other_points(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     unit: Code,
     cut: CutAsked,
@@ -85,13 +88,17 @@ def other_points(
             question = question._replace(typed=viet(line.points))
         except (Invalid, Refused) as fault:
             question = question._replace(fault=fault.says)
-    title = plainly(f"Nếu tiêu chí {criterion} được điểm khác")
+    title = reword_plainly(f"Nếu tiêu chí {criterion} được điểm khác")
     return _page(request, ledger, title, season, unit, cut, question, answer)
 
 
 @router.get("/seasons/{season}/what-if")
 def other_regulation(
-    request: Request, ledger: Asked, season: Code, cut: CutAsked, regulation: Code | None = None
+    request: Request,
+    ledger: CurrentLedger,
+    season: Code,
+    cut: CutAsked,
+    regulation: Code | None = None,
 ) -> Response:
     """Return what would follow for a season's units under another regulation."""
     season_info = next(
@@ -99,7 +106,7 @@ def other_regulation(
     )
     if season_info is None:
         raise unknown_season(ledger, season)
-    rules = rules_at_hand(ledger, season, cut.valid_on or season_info.ends_on)
+    rules = rules_for_wording(ledger, season, cut.valid_on or season_info.ends_on)
     scenario = Scenario(season=season, regulation=regulation, **cut._asdict())
     answer = what_if(ledger, scenario) if regulation else None
     title, season_path = "Nếu xét theo quy định khác", f"/seasons/{season}"
@@ -116,7 +123,7 @@ def other_regulation(
         question=None,
         rules=rules,
         other=ledger.regulations.by_id(regulation) if regulation else None,
-        offered=regulations_named(ledger, season),
+        offered=regulation_labels(ledger, season),
         answer=answer,
         **_effect(ledger, answer),
         names=names_in_season(ledger, season, **cut._asdict()),
@@ -126,7 +133,7 @@ def other_regulation(
 @router.get("/seasons/{season}/without")
 def without_events(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     cut: CutAsked,
     *,
@@ -154,7 +161,7 @@ def without_events(
         **cut._asdict(),
     )  # fmt: skip
     answer = what_if(ledger, scenario)
-    title = f"Nếu không có {'các ' if positions[1:] else ''}việc này"
+    title = "Nếu không có các việc này" if len(positions) > 1 else "Nếu không có việc này"
     title = "Nếu trừ điểm khác đi" if deductions else title
     return render(
         request,

@@ -9,9 +9,10 @@ from markupsafe import Markup
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router, service_address
+from api.dependencies import CurrentLedger, page_router, service_address
 from api.downloads import dated_name, download
-from api.pages.rendering import ENVIRONMENT, CutAsked, Page, PageCut, render
+from api.pages.current_page import Page
+from api.pages.rendering import ENVIRONMENT, CutAsked, PageCut, render
 from api.pages.reporting.charts import Measure, ReportCharts, mean_days
 from api.pages.viewpoint import day_of
 from api.routes.season_reports import ReportName
@@ -19,7 +20,7 @@ from ledger.exports.reporting.feed_requests import SERVED
 from ledger.exports.season_reports.files import report_sheet
 from ledger.exports.season_reports.query import REPORTS, ReportBasis
 from ledger.exports.season_reports.rows import ClusterYears, ReportRow
-from ledger.exports.season_reports.years import means
+from ledger.exports.season_reports.years import cluster_means
 from ledger.exports.workbooks.sheet import XLSX, workbook
 from ledger.kernel.values import Code, viet_whole
 from ledger.ledger import Ledger
@@ -30,7 +31,11 @@ router = page_router()
 
 
 class _Reports:
-    """The tables and charts of a season. `whole` has the means of all units."""
+    """The tables and charts of a season's reports, as of the point in time `cut`.
+
+    `whole` has the means of all units, `measure` says how totals are shown (as a change or as they
+    are, in points or per cent), and `before` names the previous season, or is empty.
+    """
 
     def __init__(self, ledger: Ledger, season: str, cut: PageCut) -> None:
         self.basis = basis = ReportBasis(ledger, season, *cut)
@@ -39,11 +44,11 @@ class _Reports:
         self.losses = basis.losses()
         self.awards = basis.awards()
         self.disagreements = basis.disagreements()
-        self.whole = means(self.units, None, None)
+        self.whole = cluster_means(self.units, None, None)
         self.measure = Measure(self.whole.compared > 0, self.whole.out_of)
         self.before = season_in_words(ledger, basis.previous) if basis.previous else ""
         layout = ReportCharts(season, basis.names, Page("", *cut).link)
-        self.loss_link = layout.loss
+        self.loss_link = layout.loss_link
         self.charts = {
             "clusters": layout.clusters(self.clusters, self.units, self.measure, self.before),
             "years": layout.units(self.units, self.measure, self.whole),
@@ -54,7 +59,7 @@ class _Reports:
 
 
 @router.get("/seasons/{season}/reports")
-def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -> Response:
+def reports_page(request: Request, ledger: CurrentLedger, season: Code, cut: CutAsked) -> Response:
     """Return the reports of a season."""
     reports = _Reports(ledger, season, cut)
     page = Page(f"Báo cáo, năm {season}", *cut)
@@ -67,7 +72,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
             cluster_rows, key = [*group], ("report", season, table, cluster)
             source = cluster_rows, page, measure, basis.previous
             parts.append(
-                ledger.kept.cached_result(key, partial(caller, cluster_rows), source=source)
+                ledger.cache.cached_result(key, partial(caller, cluster_rows), source=source)
             )
         return Markup().join(parts)
 
@@ -79,7 +84,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
         answer=basis.answer,
         season=season,
         previous=basis.previous,
-        heading=heading(reports.whole, measure, reports.before),
+        heading=reports_heading(reports.whole, measure, reports.before),
         unranked=basis.unranked_count(),
         provisional=sum(row.provisional for row in reports.units),
         rescaled={row.previous_out_of for row in reports.units} - {None, measure.scale},
@@ -91,7 +96,7 @@ def reports_page(request: Request, ledger: Asked, season: Code, cut: CutAsked) -
 
 
 @router.get("/seasons/{season}/reports.xlsx")
-def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
+def reports_workbook(ledger: CurrentLedger, season: Code, cut: CutAsked) -> Response:
     """Return the tables of the page in one workbook."""
     basis = ReportBasis(ledger, season, *cut)
     as_of = basis.answer.as_of
@@ -101,7 +106,7 @@ def reports_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
 
 
 @router.get("/seasons/{season}/reports/{report}.svg")
-def chart_file(ledger: Asked, season: Code, report: ReportName, cut: CutAsked) -> Response:
+def chart_file(ledger: CurrentLedger, season: Code, report: ReportName, cut: CutAsked) -> Response:
     """Return a chart as a picture that needs no stylesheet, and says what it is of."""
     reports = _Reports(ledger, season, cut)
     picture = ENVIRONMENT.get_template("reporting/chart.svg").render(
@@ -118,7 +123,7 @@ def chart_file(ledger: Asked, season: Code, report: ReportName, cut: CutAsked) -
 @router.get("/seasons/{season}/losses")
 def losses_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     cut: CutAsked,
     *,
@@ -148,7 +153,7 @@ def losses_page(
     )
 
 
-def heading(overall: ClusterYears, measure: Measure, before: str) -> str:
+def reports_heading(overall: ClusterYears, measure: Measure, before: str) -> str:
     """Return how the units did: against the season that `before` names, else on average."""
     if not overall.units:
         return "Chưa đơn vị nào có đủ điểm để báo cáo"
@@ -156,7 +161,7 @@ def heading(overall: ClusterYears, measure: Measure, before: str) -> str:
         scale_text = f"trên {viet_whole(measure.scale)} điểm" if measure.scale else "thang điểm"
         return (
             f"{overall.units} đơn vị đạt trung bình "
-            f"{measure.says(measure.of(overall))} {scale_text}"
+            f"{measure.format_figure(measure.figure_of(overall))} {scale_text}"
         )
     ways = {"tăng điểm": overall.rose, "giảm điểm": overall.fell}
     movements = [f"{count} đơn vị {way}" for way, count in ways.items() if count]

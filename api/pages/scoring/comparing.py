@@ -7,8 +7,9 @@ from pydantic import BeforeValidator
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
-from api.pages.rendering import CutAsked, Page, render
+from api.dependencies import CurrentLedger, page_router
+from api.pages.current_page import Page
+from api.pages.rendering import CutAsked, render
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Code
 from ledger.questions.organising.directory import (
@@ -27,7 +28,7 @@ _Chosen = Annotated[Code | None, BeforeValidator(lambda given: given or None)]
 @router.get("/seasons/{season}/units/{unit}/compare")
 def compare_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     unit: Code,
     cut: CutAsked,
@@ -44,7 +45,7 @@ def compare_page(
             answer = side_by_side(ledger, (season, unit), second, **cut._asdict())
         except Unknown as unknown:
             missing = unknown.says
-    clusters = {c.cluster: c.name for c in season_info.clusters}
+    cluster_names = {cluster.cluster: cluster.name for cluster in season_info.clusters}
     unit_path = f"/seasons/{season}/units/{unit}"
     name = names.get(unit, unit)
     return render(
@@ -65,6 +66,9 @@ def compare_page(
         unit=unit,
         second=second,
         names=names,
-        seasons=[(s.season, s.name) for s in directory(ledger).seasons],
-        units={clusters.get(c, c): units for c, units in units_in_season(ledger, season).items()},
+        seasons=[(entry.season, entry.name) for entry in directory(ledger).seasons],
+        units={
+            cluster_names.get(cluster, cluster): units
+            for cluster, units in units_in_season(ledger, season).items()
+        },
     )

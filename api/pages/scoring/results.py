@@ -2,11 +2,11 @@
 
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
+from api.dependencies import CurrentLedger, page_router
 from api.downloads import dated_name, download
 from api.pages.rendering import CutAsked
 from api.pages.scoring.standings_table import StandingsTable
-from api.routes.workbooks import given_results
+from api.routes.workbooks import results_download
 from ledger.exports.workbooks.results import cluster_results, season_results
 from ledger.exports.workbooks.sheet import CSV, csv_text
 from ledger.kernel.values import Code
@@ -15,20 +15,22 @@ router = page_router()
 
 
 @router.get("/seasons/{season}/results.xlsx")
-def results_as_workbook(ledger: Asked, season: Code, cut: CutAsked) -> Response:
+def results_as_workbook(ledger: CurrentLedger, season: Code, cut: CutAsked) -> Response:
     """Return the results of all clusters in one workbook."""
-    return given_results(season_results(ledger, season, **cut._asdict()), cut, season)
+    return results_download(season_results(ledger, season, **cut._asdict()), cut, season)
 
 
 @router.get("/seasons/{season}/clusters/{cluster}/results.xlsx")
-def cluster_as_workbook(ledger: Asked, season: Code, cluster: Code, cut: CutAsked) -> Response:
+def cluster_as_workbook(
+    ledger: CurrentLedger, season: Code, cluster: Code, cut: CutAsked
+) -> Response:
     """Return the results of a cluster as a workbook."""
     results = cluster_results(ledger, season, cluster, **cut._asdict())
-    return given_results(results, cut, season, cluster)
+    return results_download(results, cut, season, cluster)
 
 
 @router.get("/seasons/{season}/clusters/{cluster}/standings.csv")
-def standings_as_csv(ledger: Asked, season: Code, cluster: Code, cut: CutAsked) -> Response:
+def standings_as_csv(ledger: CurrentLedger, season: Code, cluster: Code, cut: CutAsked) -> Response:
     """Return the table of a cluster's page, with the same columns and order."""
     table = StandingsTable(ledger, season, cluster, cut)
     ledger.expect_verified()

@@ -8,15 +8,20 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from api.pages.scoring.dots import brief
+from api.pages.scoring.dot_plot import brief_points
 from api.pages.short_names import short_names
 from ledger.kernel.values import viet_count, viet_day, viet_integer
-from ledger.questions.awarding.award_register import AwardTold
+from ledger.questions.awarding.award_views import AwardTold
 from ledger.questions.awarding.place_views import UNVERIFIED
 from ledger.questions.disagreements.dispute_list import DisputeRow
-from ledger.questions.scoring.season_overview import ClusterOverview, is_left_out, is_past, progress
+from ledger.questions.scoring.season_overview import (
+    ClusterOverview,
+    has_completed_layer,
+    is_unranked,
+    layer_progress,
+)
 from ledger.questions.scoring.standings import Standing
-from ledger.questions.working_year.calendar import unrecorded_duties_said
+from ledger.questions.working_year.calendar import describe_unrecorded_duties
 from ledger.questions.working_year.season_duties import DutyOfMany
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import layers_under
@@ -30,8 +35,8 @@ class ScoringStep(NamedTuple):
 
     layer: str
     name: str
-    done: str
-    awaited: str
+    done_phrase: str
+    awaited_phrase: str
 
 
 _STEPS = (
@@ -42,17 +47,17 @@ _STEPS = (
 )
 
 
-class Urgent(NamedTuple):
-    """An item that needs attention: its headline, its detail, and a link labelled `act`.
+class UrgentItem(NamedTuple):
+    """An item that needs attention: its headline, its detail, and a link labelled `link_label`.
 
-    The link's `path` is relative to the season's URL, and `asked` holds its query parameters.
+    The link's `path` is relative to the season's URL, and `query` holds its query parameters.
     """
 
     says: str
-    why: str
-    act: str
+    detail: str
+    link_label: str
     path: str
-    asked: tuple[tuple[str, str], ...] = ()
+    query: tuple[tuple[str, str], ...] = ()
 
 
 def steps_of(rules: Regulation) -> list[ScoringStep]:
@@ -61,13 +66,16 @@ def steps_of(rules: Regulation) -> list[ScoringStep]:
     return [step for step in _STEPS if step.layer in layers]
 
 
-def step_reached(
+def first_incomplete_step(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep]
 ) -> ScoringStep | None:
     """Return the first step that some unit has not taken; None once all have a result."""
-    # A stage is incomplete if the two numbers of its (done, total) pair differ.
-    behind = [s for s in steps if len({*progress(clusters, s.layer)}) > 1]
+    behind = [step for step in steps if _is_incomplete(*layer_progress(clusters, step.layer))]
     return behind[0] if steps[-1] in behind else None  # a unit that sent nothing may have a result
+
+
+def _is_incomplete(done_count: int, total: int) -> bool:
+    return done_count != total
 
 
 def awaited_words(step: ScoringStep, clusters: Sequence[ClusterOverview]) -> str:
@@ -75,9 +83,9 @@ def awaited_words(step: ScoringStep, clusters: Sequence[ClusterOverview]) -> str
 
     Once awards have been granted, they are called unverified rather than awaiting verification.
     """
-    lacking = (cluster for cluster in clusters if len({*cluster.progress[step.layer]}) > 1)
+    lacking = (cluster for cluster in clusters if _is_incomplete(*cluster.progress[step.layer]))
     has_grants = any(row.granted for cluster in lacking for row in cluster.rows)
-    return UNVERIFIED if step.layer == "COUNCIL" and has_grants else step.awaited
+    return UNVERIFIED if step.layer == "COUNCIL" and has_grants else step.awaited_phrase
 
 
 def slowest_first(
@@ -102,14 +110,16 @@ def heading(
     scoring_clusters = [cluster for cluster in clusters if cluster.progress["SELF"][1]]
     if not scoring_clusters:
         return "Chưa có đơn vị nào được chấm điểm" if rows else "Chưa có đơn vị nào dự thi đua"
-    done_clusters = [cluster for cluster in scoring_clusters if not step_reached([cluster], steps)]
-    verified_count, total = progress(clusters, "COUNCIL")
-    step = step_reached(clusters, steps)
+    done_clusters = [
+        cluster for cluster in scoring_clusters if not first_incomplete_step([cluster], steps)
+    ]
+    verified_count, total = layer_progress(clusters, "COUNCIL")
+    step = first_incomplete_step(clusters, steps)
     if step is None:
         subject = (
             _count_clusters(done_clusters)
             if len(done_clusters) > 1
-            else f"{progress(clusters, 'SELF')[1]} đơn vị"
+            else f"{layer_progress(clusters, 'SELF')[1]} đơn vị"
         )
         return f"Cả {subject} đã có kết quả"
     if closed:
@@ -126,15 +136,15 @@ def heading(
 def _at_step(
     clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], step: ScoringStep
 ) -> str:
-    """Return how many units have taken the first step that is not complete."""
-    done_count, total = progress(clusters, step.layer)
+    """Return a sentence on how many units have passed `step`, or that all still await it."""
+    done_count, total = layer_progress(clusters, step.layer)
     if done_count:
-        return f"{done_count} trong {total} đơn vị {step.done}"
+        return f"{done_count} trong {total} đơn vị {step.done_phrase}"
     if step is steps[0]:
-        return f"{total} đơn vị dự thi đua; chưa đơn vị nào {step.done.removeprefix('đã ')}"
+        return f"{total} đơn vị dự thi đua; chưa đơn vị nào {step.done_phrase.removeprefix('đã ')}"
     lacks = awaited_words(step, clusters)
     lacks = lacks if lacks == UNVERIFIED else f"đang {lacks}"
-    return f"{total} đơn vị {steps[steps.index(step) - 1].done}, {lacks}"
+    return f"{total} đơn vị {steps[steps.index(step) - 1].done_phrase}, {lacks}"
 
 
 def _count_clusters(clusters: Sequence[ClusterOverview]) -> str:
@@ -142,21 +152,23 @@ def _count_clusters(clusters: Sequence[ClusterOverview]) -> str:
     return f"{viet_count(len(clusters))} {', '.join(kinds)}"
 
 
-def lapsed_awards(awards: Sequence[AwardTold], names: Mapping[str, str]) -> Iterator[Urgent]:
+def lapsed_awards(awards: Sequence[AwardTold], names: Mapping[str, str]) -> Iterator[UrgentItem]:
     """Yield the awards that wait for a decision although their conditions are no longer met."""
     for award in awards:
         if award.lapsed and award.status != "GRANTED":  # a granted one is on the list of matters
             says = f"{award.level_name} của {names.get(award.unit, award.unit)} cần xét lại"
-            yield Urgent(says, f"{award.lapsed.says}.", "Xem hồ sơ", "/awards", (("against", "1"),))
+            yield UrgentItem(
+                says, f"{award.lapsed.says}.", "Xem hồ sơ", "/awards", (("against", "1"),)
+            )
 
 
-def waiting(
+def waiting_items(
     clusters: Sequence[ClusterOverview],
     steps: Sequence[ScoringStep],
     disputes: Sequence[DisputeRow],
     names: Mapping[str, str],
-) -> Iterator[Urgent]:
-    """Yield open disagreements, ties among final totals, and the units at each step of scoring."""
+) -> Iterator[UrgentItem]:
+    """Yield items on pending disagreements, ties among final totals and units awaiting a step."""
     for is_unresolved, state in (
         (True, "chưa giải quyết"),
         (False, "đã quyết định, chờ thông báo"),
@@ -164,22 +176,31 @@ def waiting(
         if rows := [row for row in disputes if row.turn and row.is_unresolved == is_unresolved]:
             since = min(row.waiting_since or row.raised_on for row in rows)
             says = f"{len(rows)} ý kiến khác nhau {state}"
-            yield Urgent(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
-    short = short_names([cluster.cluster for cluster in clusters], names)
-    final = [cluster for cluster in clusters if not step_reached([cluster], steps)]
+            yield UrgentItem(says, f"Chờ từ ngày {viet_day(since)}.", "Xem ý kiến", "/disputes")
+    final = [cluster for cluster in clusters if not first_incomplete_step([cluster], steps)]
     if tied_clusters := [c.cluster for c in final if any(row.awaits_tie for row in c.rows)]:
         others_text = (
             f" và {len(tied_clusters) - 1} cụm, khối khác" if len(tied_clusters) > 1 else ""
         )
-        yield Urgent(
+        yield UrgentItem(
             "Các đơn vị ngang nhau chưa được phân định",
             f"{names.get(tied_clusters[0], '')}{others_text}.",
             "Xem xếp hạng",
             f"/clusters/{tied_clusters[0]}/standings",
         )
-    has_begun = any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows)
-    for step in steps if has_begun else ():
-        at_step = [cluster for cluster in clusters if step_reached([cluster], steps) is step]
+    if any(row.stage != "EMPTY" for cluster in clusters for row in cluster.rows):
+        yield from _units_at_each_step(clusters, steps, names)
+
+
+def _units_at_each_step(
+    clusters: Sequence[ClusterOverview], steps: Sequence[ScoringStep], names: Mapping[str, str]
+) -> Iterator[UrgentItem]:
+    """Yield, for each step at which clusters stand, how many of their units still await it."""
+    short = short_names([cluster.cluster for cluster in clusters], names)
+    for step in steps:
+        at_step = [
+            cluster for cluster in clusters if first_incomplete_step([cluster], steps) is step
+        ]
         if not at_step:
             continue
         counts = {cluster.cluster: cluster.progress[step.layer] for cluster in at_step}
@@ -193,25 +214,27 @@ def waiting(
             detail = names.get(at_step[0].cluster, "")
         path = f"/clusters/{at_step[0].cluster}/standings" if len(at_step) == 1 else "/units"
         says = f"{left.total()} đơn vị {awaited_words(step, at_step)}"
-        yield Urgent(says, f"{detail}.", "Xem đơn vị", path)
+        yield UrgentItem(says, f"{detail}.", "Xem đơn vị", path)
 
 
-def due(duties: Sequence[DutyOfMany], unrecorded_count: int = 0) -> Iterator[Urgent]:
-    """Yield the duties that are overdue, the next deadline, then how many predate the ledger."""
+def duty_items(duties: Sequence[DutyOfMany], unrecorded_count: int = 0) -> Iterator[UrgentItem]:
+    """Yield one item each on overdue duties, the next deadline and unrecorded duties, if any."""
     if missing := [
         duty for duty in duties if duty.lateness == "MISSING" and not duty.before_ledger
     ]:
         first = min(missing, key=lambda duty: duty.due)
         detail = f"Lâu nhất: {first.name}, hạn\u00a0{viet_day(first.due)}."
         count = viet_integer(sum(len(duty.units) or 1 for duty in missing))
-        yield Urgent(f"{count} việc quá hạn, chưa làm", detail, "Xem việc còn thiếu", "/duties")
+        yield UrgentItem(f"{count} việc quá hạn, chưa làm", detail, "Xem việc còn thiếu", "/duties")
     if coming := [duty for duty in duties if duty.lateness == "COMING"]:
         first = min(coming, key=lambda duty: duty.due)
         day = viet_day(first.due)
         params = (("before", first.due.isoformat()),)
-        yield Urgent(f"Hạn gần nhất: ngày {day}", f"{first.name}.", "Xem việc", "/duties", params)
-    if says := unrecorded_duties_said(unrecorded_count):
-        yield Urgent(says, "Vẫn ghi bổ sung được.", "Xem việc", "/duties")
+        yield UrgentItem(
+            f"Hạn gần nhất: ngày {day}", f"{first.name}.", "Xem việc", "/duties", params
+        )
+    if says := describe_unrecorded_duties(unrecorded_count):
+        yield UrgentItem(says, "Vẫn ghi bổ sung được.", "Xem việc", "/duties")
 
 
 def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:
@@ -221,8 +244,10 @@ def cluster_heading(rows: Sequence[Standing], names: Mapping[str, str]) -> str:
         return "Chưa đơn vị nào có điểm"
     row = first[0]
     leader = names.get(row.unit, row.name) if len(first) == 1 else f"{len(first)} đơn vị cùng"
-    is_final = all(is_left_out(row) or is_past(row, "COUNCIL") for row in rows)
+    is_final = all(is_unranked(row) or has_completed_layer(row, "COUNCIL") for row in rows)
     is_final |= any(row.granted and not row.left_on for row in rows)
     leads = "dẫn đầu" if is_final else "tạm dẫn đầu"
-    figure = f"{brief(row.percent)} %" if row.percent else f"{brief(first[0].figure)} điểm"
+    figure = (
+        f"{brief_points(row.percent)} %" if row.percent else f"{brief_points(first[0].figure)} điểm"
+    )
     return f"{leader} {leads} với {figure}"

@@ -1,22 +1,27 @@
 """The table of a cluster's standings: its columns and their texts, for the page and its CSV.
 
-A unit's "place" is what its rank in the cluster earns it. A "verdict" says whether the unit meets
-the conditions of one award, and its "tone" classifies it, such as eligible or pending.
+Beside each unit's rank and total there are two optional columns. The "outcome" names the awards
+that the unit was granted, and its "place": what its rank in the cluster earns it. "Highest" names
+the best award that it may still get, among those that can be requested and are not given by rank.
+
+A "verdict" says whether a unit meets the conditions of one award. Its "tone" is the CSS class that
+displays it, such as eligible or pending; "lower" means a lesser award, or too low a rank.
 """
 
 from collections import Counter
 from typing import NamedTuple
 
 from api.pages import words
-from api.pages.rendering import PageCut, award_named
+from api.pages.filters import award_named
+from api.pages.rendering import PageCut
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.questions.awarding.eligibility import eligibilities_at
 from ledger.questions.organising.directory import names_in_season
-from ledger.questions.plain_words import for_officials
-from ledger.questions.scoring.season_overview import cluster_overview, is_left_out
+from ledger.questions.plain_words import reword_for_officials
+from ledger.questions.scoring.season_overview import cluster_overview, is_unranked
 from ledger.questions.scoring.standings import Standing, standings
 from ledger.rulebook.steps import layer_names
 
@@ -26,6 +31,10 @@ _LAYER_ENDED = {
     "AGREED": "AGREED",
     "VERIFIED": "COUNCIL",
 }
+"""For a scorecard's stage, the round of scoring ("layer") that it has just completed."""
+_OPEN_TONES = frozenset({"eligible", "pending", "downgraded"})
+"""The tones of the verdicts under which a unit may still get the award."""
+_PROVISIONAL = " (tạm tính)"
 
 
 class HighestAward(NamedTuple):
@@ -46,77 +55,106 @@ class StandingsTable:
         self.answer = answer = standings(ledger, season, cluster, **cut._asdict())
         self.names = names_in_season(ledger, season, **cut._asdict())
         self.rules = rules = ledger.regulations.by_id(answer.regulation)
-        self.awards = [a.code for a in rules.awards if not (a.lowered_only or a.by_place)]
-        units, position = [row.unit for row in answer.rows], answer.as_of.position
+        # The awards of the "highest" column, best first; `lowered_only` ones cannot be requested.
+        self.awards = [
+            award.code for award in rules.awards if not (award.lowered_only or award.by_place)
+        ]
+        units = [row.unit for row in answer.rows]
+        position = answer.as_of.position
         eligibilities = (
             eligibilities_at(ledger, season, units, position, **cut._asdict())
             if self.awards
             else []
         )
-        self.verdicts = {(e.unit, v.requested): v for e in eligibilities for v in e.verdicts}
-        self.lowered = {e.unit: e.lowered for e in eligibilities}
+        self.verdicts = {
+            (eligibility.unit, verdict.requested): verdict
+            for eligibility in eligibilities
+            for verdict in eligibility.verdicts
+        }
+        # By unit: the award to which its nomination was already downgraded, or None.
+        self.lowered = {eligibility.unit: eligibility.lowered for eligibility in eligibilities}
+        # If so, the heading says "provisional" once, instead of every cell.
         self._all_provisional = all(verdict.provisional for verdict in self.verdicts.values())
+        self._has_grants = any(row.granted for row in answer.rows)
+        self.outcome_heading = self._outcome_heading()
+        self.highest_heading = self._highest_heading(has_verdicts=bool(eligibilities))
 
-        has_grants = any(row.granted for row in answer.rows)
-        by_place = any(award.by_place for award in rules.awards)
-        self.outcome_heading = self.highest_heading = ""
-        if has_grants or answer.places:
-            self.outcome_heading = "Khen thưởng" if has_grants else "Xét theo thứ hạng"
-        # Next to an outcome by rank or a grant, an eligibility column would look like a rival one.
-        if self.awards and not has_grants and (by_place or not answer.places):
-            name = "Mức không xét theo thứ hạng" if by_place else "Mức cao nhất được xét"
-            self.highest_heading = name + " (tạm tính)" * (
-                self._all_provisional and bool(eligibilities)
-            )
+    def _outcome_heading(self) -> str:
+        if self._has_grants:
+            return "Khen thưởng"  # awards
+        has_awards_by_rank_or_quota = bool(self.answer.places)
+        return "Xét theo thứ hạng" if has_awards_by_rank_or_quota else ""  # judged by rank
+
+    def _highest_heading(self, *, has_verdicts: bool) -> str:
+        """Return the "highest" column's heading; "" if it has no awards or rivals the outcome."""
+        if not self.awards or self._has_grants:
+            return ""
+        if any(award.by_place for award in self.rules.awards):
+            heading = "Mức không xét theo thứ hạng"  # the award that is not given by rank
+        elif self.answer.places:  # the outcome column already hands out these same awards
+            return ""
+        else:
+            heading = "Mức cao nhất được xét"  # the highest award that it is eligible for
+        return heading + _PROVISIONAL if self._all_provisional and has_verdicts else heading
 
     def progress(self) -> tuple[str | None, int, int]:
         """Return the most common stage, how many units have passed it, and how many have to.
 
         Units are counted as on the season's page: not those that left or sent nothing.
         """
-        counted_rows = [row for row in self.answer.rows if not is_left_out(row)]
+        counted_rows = [row for row in self.answer.rows if not is_unranked(row)]
         stages = Counter(row.stage for row in counted_rows).most_common(1)
         stage, count = stages[0] if stages else (None, 0)
         if layer := _LAYER_ENDED.get(stage or ""):
             answer = self.answer
             reckoning = self._ledger.reckoning(Cut(answer.as_of.position, answer.valid_on))
             overview = cluster_overview(reckoning, answer.season, answer.cluster)
-            return stage, *overview.progress[layer]
+            units_done, units_expected = overview.progress[layer]
+            return stage, units_done, units_expected
         return stage, count, len(counted_rows)
 
     def outcome(self, row: Standing) -> str:
         """Describe a unit's granted awards, then what its rank earns unless that is the same."""
-        parts, place = [], row.place
+        sentences = []
         if row.granted:
             award_names = (award_named(self._ledger, code, self.rules) for code in row.granted)
-            parts.append(f"Đã tặng {', '.join(award_names)}")
-        if place and (place.tied or not row.granted or sorted(place.awards) != sorted(row.granted)):
-            basis = "" if row.percent is None else " theo phần trăm thang điểm"
-            parts.append((f"Đứng thứ {place.rank}{basis}, " if place.rank else "") + place.gist)
-        return ". ".join(filter(None, parts))
+            sentences.append(f"Đã tặng {', '.join(award_names)}")  # "Granted …"
+        if place := row.place:
+            repeats_grants = row.granted and sorted(place.awards) == sorted(row.granted)
+            if place.tied or not repeats_grants:
+                # Its rank, perhaps "by percentage of full marks", then what that earns (`gist`).
+                basis = "" if row.percent is None else " theo phần trăm thang điểm"
+                rank = f"Đứng thứ {place.rank}{basis}, " if place.rank else ""
+                sentences.append(rank + place.gist)
+        return ". ".join(filter(None, sentences))
 
     def highest(self, row: Standing) -> HighestAward | None:
         """Return a unit's cell under `highest_heading`; None if it left or was not judged."""
         unit = row.unit
         if row.left_on or (unit, self.awards[0]) not in self.verdicts:
             return None
-        lowering = self.lowered[unit]
-        tones = {a: words.verdict_tone(self.verdicts[unit, a], lowering) for a in self.awards}
-        still_open = (a for a in self.awards if tones[a] in {"eligible", "pending", "downgraded"})
-        award = next(still_open, self.awards[-1])
-        verdict, tone = self.verdicts[unit, award], tones[award]
-        is_lowered = verdict.headline == "DOWNGRADED" and tone == "lower"
+        downgrade = self.lowered[unit]
+        verdicts = {code: self.verdicts[unit, code] for code in self.awards}
+        tones = {code: words.verdict_tone(verdicts[code], downgrade) for code in self.awards}
+        best_award, lowest_award = self.awards[0], self.awards[-1]
+        award = next((code for code in self.awards if tones[code] in _OPEN_TONES), lowest_award)
+        verdict, tone = verdicts[award], tones[award]
+        is_downgraded = verdict.headline == "DOWNGRADED" and tone == "lower"
+        # A verdict's `award` is what the unit would get in place of the requested one.
+        depends_on_request = verdicts[best_award].award != verdict.award
         if tone == "eligible":
             says = self.rules.award_label(award)
-        elif is_lowered and self.verdicts[unit, self.awards[0]].award != verdict.award:
-            says = "Bị hạ mức; được mức nào còn tùy số suất"
+        elif is_downgraded and depends_on_request:
+            says = "Bị hạ mức; được mức nào còn tùy số suất"  # downgraded; how far is up to quotas
         else:
-            says = words.verdict_words(verdict, lowering)
-        return HighestAward(award, tone, says, verdict.provisional and not self._all_provisional)
+            says = words.verdict_words(verdict, downgrade)
+        is_marked_provisional = verdict.provisional and not self._all_provisional
+        return HighestAward(award, tone, says, is_marked_provisional)
 
     def sheet(self) -> Tab:
         """Return the page's columns and rows as a table to download."""
         rows = self.answer.rows
+        # Rank, unit, self-score and total; then grade, outcome, highest award and a note, if any.
         columns: dict[str, list[Cell]] = {
             "Hạng": [row.rank for row in rows],
             "Đơn vị": [self.names.get(row.unit, row.unit) for row in rows],
@@ -131,12 +169,13 @@ class StandingsTable:
             columns[self.outcome_heading] = [self._with_names(self.outcome(row)) for row in rows]
         if self.highest_heading:
             columns[self.highest_heading] = [
-                cell and cell.says + " (tạm tính)" * cell.is_marked_provisional
+                cell and cell.says + (_PROVISIONAL if cell.is_marked_provisional else "")
                 for cell in map(self.highest, rows)
             ]
+        # A total is provisional while criteria are `lacking` points in the latest round of scoring.
         if any(row.lacking for row in rows):
             columns["Ghi chú"] = ["tổng điểm tạm tính" if row.lacking else None for row in rows]
         return Tab("Xếp hạng", [*map(TabColumn, columns)], zip(*columns.values(), strict=True))
 
     def _with_names(self, text: str) -> str:
-        return for_officials(text, self.names, None, context_codes=(self.answer.cluster,))
+        return reword_for_officials(text, self.names, None, context_codes=(self.answer.cluster,))

@@ -13,53 +13,53 @@ from api.pages.scoring.timeline import TimelineDay
 
 TOP, FLOOR, HEIGHT = 44, 214, 256
 """In pixels: the `y` of the axis's highest and lowest values, and the chart's height."""
-_BEYOND = 248
+_OFF_AXIS_Y = 248
 """The pixel of a threshold that is too far below to be on the axis."""
-_LINE = 16
+_LABEL_HEIGHT = 16
 """The height of a label."""
 _NEAR, _LEAST = Decimal("0.05"), Decimal("0.01")
 """As fractions of full marks: how near a threshold must be to join the axis; its least span."""
 
 
 class Tread(NamedTuple):
-    """A day's total: from `x` to the next day at height `y`, after a step from height `was`."""
+    """A day's total: a level line at `y` from `x` to the next day, stepping from `previous_y`."""
 
     day: TimelineDay
     x: float
     width: float
     y: int
-    was: int
+    previous_y: int
 
 
 class ThresholdLine(NamedTuple):
-    """A threshold's line; `beyond`: below a break of the axis; `crowded`: its label goes left."""
+    """A threshold's line: below an axis break if `is_off_axis`; labelled left if `is_crowded`."""
 
     points: Decimal
     name: str
     y: int
-    beyond: bool = False
-    crowded: bool = False
+    is_off_axis: bool = False
+    is_crowded: bool = False
 
 
 class Claim(NamedTuple):
-    """A disagreement that asks for `more` points; `ended_on` is None while it is open.
+    """A disagreement that asks for `extra_points` points; `ended_on` is None while it is open.
 
-    `stood` is the unit's total when it was raised. If None, that day's closing total is used.
+    If the unit's `total_when_raised` is None, its total at the end of that day is used.
     """
 
     raised_on: date
     ended_on: date | None
-    more: Decimal
-    stood: Decimal | None = None
+    extra_points: Decimal
+    total_when_raised: Decimal | None = None
 
 
 class ClaimBand(NamedTuple):
-    """A claim as a band from the actual total (height `stood`) to the claimed one (`y`)."""
+    """A claim as a band from the actual total (height `actual_y`) to the claimed one (`y`)."""
 
     x: float
     width: float
     y: int
-    stood: int
+    actual_y: int
     total: Decimal
 
 
@@ -91,8 +91,19 @@ def step_chart(
     def total_on(on: date) -> Decimal:
         return totals[max((day for day in totals if day <= on), default=last)]
 
-    claim_bases = [(c, total_on(c.raised_on) if c.stood is None else c.stood) for c in claims]
-    figures = [*totals.values(), *(stood + claim.more for claim, stood in claim_bases)]
+    claim_bases = [
+        (
+            claim,
+            total_on(claim.raised_on)
+            if claim.total_when_raised is None
+            else claim.total_when_raised,
+        )
+        for claim in claims
+    ]
+    figures = [
+        *totals.values(),
+        *(base_total + claim.extra_points for claim, base_total in claim_bases),
+    ]
     figures.append(totals[days[0].on] - days[0].delta)
     least = min(figures)
     most = max(figures)
@@ -108,10 +119,12 @@ def step_chart(
 
     lines: list[ThresholdLine] = []
     for points in sorted(on_axis, reverse=True):
-        is_crowded = bool(lines) and not lines[-1].crowded and y(points) - lines[-1].y < _LINE
-        lines.append(ThresholdLine(points, thresholds[points], y(points), crowded=is_crowded))
+        is_crowded = (
+            bool(lines) and not lines[-1].is_crowded and y(points) - lines[-1].y < _LABEL_HEIGHT
+        )
+        lines.append(ThresholdLine(points, thresholds[points], y(points), is_crowded=is_crowded))
     if below := max((points for points in thresholds if points < low), default=None):
-        lines.append(ThresholdLine(below, thresholds[below], _BEYOND, beyond=True))
+        lines.append(ThresholdLine(below, thresholds[below], _OFF_AXIS_Y, is_off_axis=True))
     treads = [
         Tread(
             day, columns[day.on], round(column, 2) if day.on < last else 0,
@@ -121,8 +134,8 @@ def step_chart(
         if day.total is not None
     ]  # fmt: skip
     bands = []
-    for claim, stood in claim_bases:
-        start, total = columns[nearest_day(claim.raised_on)], stood + claim.more
+    for claim, base_total in claim_bases:
+        start, total = columns[nearest_day(claim.raised_on)], base_total + claim.extra_points
         width = max(columns[nearest_day(claim.ended_on)] - start, column / 3)
-        bands.append(ClaimBand(start, round(width, 2), y(total), y(stood), total))
+        bands.append(ClaimBand(start, round(width, 2), y(total), y(base_total), total))
     return StepChart(tuple(treads), tuple(lines), tuple(bands), columns)

@@ -11,7 +11,7 @@ from datetime import date
 from decimal import Decimal
 from typing import NamedTuple
 
-from api.pages.scoring.moves import Move, events_of, moves_of
+from api.pages.scoring.total_changes import TotalChange, events_of, total_changes_of
 from ledger.aggregates.meeting import MeetingKind
 from ledger.kernel import patterns as re
 from ledger.questions.answer import EventTold
@@ -23,11 +23,11 @@ MOST_CHANGES, MOST_MARKS, MOST_DAYS = 25, 25, 10
 
 
 class Milestone(NamedTuple):
-    """How a kind of event is marked on its day. `listed`: it also has a row in its month."""
+    """How a kind of event is marked on its day. `is_listed`: it also has a row in its month."""
 
     icon: str
     label: str
-    listed: bool = True
+    is_listed: bool = True
 
 
 _MILESTONES = {
@@ -57,12 +57,12 @@ _MILESTONES = {
     "fact.entered-in-error": Milestone("missing", "Ghi nhầm"),
     "party-rating.revised": Milestone("paper", "Xếp loại đảng"),
     "party-rating.cancelled": Milestone("paper", "Xếp loại đảng"),
-    "party-rating.recorded": Milestone("paper", "Xếp loại đảng", listed=False),
-    "meeting.held": Milestone("people", "Cuộc họp", listed=False),
-    "scorecard.result-notified": Milestone("paper", "Thông báo", listed=False),
+    "party-rating.recorded": Milestone("paper", "Xếp loại đảng", is_listed=False),
+    "meeting.held": Milestone("people", "Cuộc họp", is_listed=False),
+    "scorecard.result-notified": Milestone("paper", "Thông báo", is_listed=False),
 }
 """Milestones by topic without its version, in order of priority for labelling a day."""
-_ORDER = {topic: n for n, topic in enumerate(_MILESTONES)}
+_PRIORITY = {topic: n for n, topic in enumerate(_MILESTONES)}
 _CHANGES = {
     "scorecard.self-score-submitted": Milestone("pen", "Gửi lại"),
     "scorecard.criterion-scored": Milestone("pen", "Chấm điểm"),
@@ -90,16 +90,16 @@ _NUMBERED = re.compile(r".*? số \S+")
 
 
 class TimelineRow(NamedTuple):
-    """An event that is not routine. For the first score and each change, `total` is the new total.
+    """A row for a non-routine event. On the first score and changes, `total` is the new total.
 
-    `voided` is the error declaration that voided the event, if any.
+    `voiding` is the error declaration that voided the event, if any.
     """
 
     event: EventTold
     mark: Milestone
     total: Decimal | None = None
-    move: Move | None = None
-    voided: EventTold | None = None
+    move: TotalChange | None = None
+    voiding: EventTold | None = None
 
     @property
     def is_unsent(self) -> bool:
@@ -110,27 +110,27 @@ class TimelineRow(NamedTuple):
 class TimelineMonth(NamedTuple):
     """A month, or a run of months that have no visible rows. Rows are ordered latest first.
 
-    `smaller` holds the collapsed rows, and `events` all events in recording order.
+    `folded_rows` holds the collapsed rows, and `events` all events in recording order.
     """
 
     first: date
     last: date
     rows: tuple[TimelineRow, ...]
-    smaller: tuple[TimelineRow, ...]
+    folded_rows: tuple[TimelineRow, ...]
     events: tuple[HistoryEntry, ...]
 
     @property
-    def routine(self) -> int:
+    def routine_count(self) -> int:
         """Return how many of its events have no row."""
-        with_rows = {row.event.position for row in (*self.rows, *self.smaller)}
+        with_rows = {row.event.position for row in (*self.rows, *self.folded_rows)}
         return sum(event.position not in with_rows for event in self.events)
 
 
 class TimelineDay(NamedTuple):
     """A day of the chart, and the total at its end; None for a day after the one asked for.
 
-    `position` is the last event that set the total, and `delta` the change since the day before it.
-    `void`: the total has a figure in it that was declared an error on a later day.
+    `position` is the last event that set the total; `delta` is the change since the last day shown.
+    `has_void_figure`: the total has a figure in it that was declared an error on a later day.
     """
 
     on: date
@@ -138,10 +138,10 @@ class TimelineDay(NamedTuple):
     total: Decimal | None = None
     delta: Decimal = Decimal(0)
     position: int = 0
-    void: bool = False
+    has_void_figure: bool = False
 
 
-def rows_of(
+def timeline_rows(
     card: Explanation | None,
     events: Sequence[HistoryEntry],
     grounds: Container[int],
@@ -154,53 +154,66 @@ def rows_of(
     `grounds` are the events that count against an award, and `begun` labels the first score.
     `way`, if given, holds the totals as they were known at the time, to use instead of `card.way`.
     """
-    rows: list[TimelineRow] = []
-    first = date.min  # a change that is dated before the first score counts from that one's day
-    if card and (way := way or card.way):
-        of_card, total = events_of(card, events), way[0].total
-        mark = Milestone("pen", begun) if way[0].layer == "SELF" else _UNSENT
-        rows.append(TimelineRow(of_card[way[0].position], mark, total))
-        first = rows[0].event.on
-        for move in sorted(moves_of(card, way, events), key=lambda move: max(first, move.event.on)):
-            total += move.total.delta
-            mark = _CHANGES.get(_kind(move.event), _ANY_CHANGE)
-            mark = _VERIFIED if move.event.is_verifying else mark
-            rows.append(TimelineRow(move.event, mark, total, move))
-        rows = [row._replace(voided=of_card.get(row.event.voided_by or 0)) for row in rows]
+    rows = _score_rows(card, events, begun, way or card.way) if card else []
+    first = rows[0].event.on if rows else date.min
     score_events = {row.event.position for row in rows}
     for event in events:
         if event.position in score_events or event.voided_by:
             continue
+        mark = _mark(event, meetings)
         if event.position in grounds:
-            rows.append(
-                TimelineRow(event, (_mark(event, meetings) or _ANY_GROUND)._replace(listed=True))
-            )
+            rows.append(TimelineRow(event, (mark or _ANY_GROUND)._replace(is_listed=True)))
         elif event.revisions:
-            rows.append(
-                TimelineRow(event, (_mark(event, meetings) or _CORRECTED)._replace(listed=True))
-            )
-        elif milestone := _mark(event, meetings):
-            rows.append(TimelineRow(event, milestone))
+            rows.append(TimelineRow(event, (mark or _CORRECTED)._replace(is_listed=True)))
+        elif mark:
+            rows.append(TimelineRow(event, mark))
     return sorted(rows, key=lambda row: (_counts_from(row, first), row.event.order))
 
 
+def _score_rows(
+    card: Explanation, events: Sequence[HistoryEntry], first_label: str, way: Sequence[TotalStep]
+) -> list[TimelineRow]:
+    """Return the rows of the first score and of each change, with the running total."""
+    if not way:
+        return []
+    card_events = events_of(card, events)
+    first_event = card_events[way[0].position]
+    total = way[0].total
+    mark = Milestone("pen", first_label) if way[0].layer == "SELF" else _UNSENT
+    rows = [TimelineRow(first_event, mark, total)]
+    moves = total_changes_of(card, way, events)
+    for move in sorted(moves, key=lambda move: max(first_event.on, move.event.on)):
+        total += move.total.delta
+        mark = _CHANGES.get(_kind(move.event), _ANY_CHANGE)
+        mark = _VERIFIED if move.event.is_verifying else mark
+        rows.append(TimelineRow(move.event, mark, total, move))
+    return [row._replace(voiding=card_events.get(row.event.voided_by or 0)) for row in rows]
+
+
 def _counts_from(row: TimelineRow, first: date) -> date:
+    """Return a row's day; a change dated before the `first` score counts from that score's day."""
     return max(first, row.event.on) if row.move else row.event.on
 
 
-def months_of(
+def timeline_months(
     rows: Sequence[TimelineRow], events: Sequence[HistoryEntry], grounds: Container[int] = ()
 ) -> list[TimelineMonth]:
-    """Return the months, the latest first. The largest changes and the gravest events are shown."""
-    listed_rows = [row for row in reversed(rows) if row.mark.listed]
+    """Return the months, latest first; all but the largest and gravest rows are collapsed."""
+    listed_rows = [row for row in reversed(rows) if row.mark.is_listed]
     same_day_errors = _same_day_errors(rows)
+    # Rank changes by size and milestones by priority; rows beyond the limits are collapsed.
     changes = [
         (0 if row.event.position in same_day_errors else -abs(row.move.total.delta), index)
         for index, row in enumerate(listed_rows)
         if row.move
     ]
     marks = [
-        (-1 if _is_grave(row.event, grounds) else _ORDER.get(_kind(row.event), len(_ORDER)), index)
+        (
+            -1
+            if _is_grave(row.event, grounds)
+            else _PRIORITY.get(_kind(row.event), len(_PRIORITY)),
+            index,
+        )
         for index, row in enumerate(listed_rows)
         if row.total is None
     ]
@@ -224,7 +237,7 @@ def months_of(
         if not shown_rows and months and not months[-1].rows:
             later = months.pop()
             entry = TimelineMonth(
-                month, later.last, (), later.smaller + smaller, entry.events + later.events
+                month, later.last, (), later.folded_rows + smaller, entry.events + later.events
             )
         months.append(entry)
     return months
@@ -238,12 +251,12 @@ def _same_day_errors(rows: Iterable[TimelineRow]) -> set[int]:
     """Return the changes that were declared errors on their own day, and those declarations."""
     positions: set[int] = set()
     for row in rows:
-        if row.move and row.voided and row.voided.on <= row.event.on:
-            positions.update((row.event.position, row.voided.position))
+        if row.move and row.voiding and row.voiding.on <= row.event.on:
+            positions.update((row.event.position, row.voiding.position))
     return positions
 
 
-def days_of(
+def chart_days_of(
     rows: Sequence[TimelineRow],
     later: Iterable[HistoryEntry] = (),
     keep: Container[date] = (),
@@ -265,24 +278,29 @@ def days_of(
     def note(day: TimelineDay, change: Decimal, event: EventTold) -> None:
         # A day takes its total from its last event, but its label from its weightiest one.
         day = day._replace(mark=_UNDONE) if event.position in undoing else day
-        weight = (change, -_ORDER.get(_kind(event), 0))
+        weight = (change, -_PRIORITY.get(_kind(event), 0))
         if day.on in weights and weights[day.on] >= weight:
             day, weight = day._replace(mark=days[day.on].mark), weights[day.on]
         days[day.on], weights[day.on] = day, weight
 
-    total, position, same_day_errors, void_until = None, 0, _same_day_errors(rows), date.min
+    same_day_errors = _same_day_errors(rows)
+    total, position, void_until = None, 0, date.min
     for row in rows:
         change = Decimal(0)
         if row.total is not None:
             total, position = row.total, row.event.position
             change = abs(row.move.total.delta) if row.move else Decimal("Infinity")
             change = Decimal(0) if position in same_day_errors else change
-        void_until = max(void_until, row.voided.on) if row.voided else void_until
+        void_until = max(void_until, row.voiding.on) if row.voiding else void_until
         if (on := _counts_from(row, first_day)) >= first_day and row.mark != _CORRECTED:
-            day = TimelineDay(on, row.mark, total, position=position, void=on < void_until)
+            day = TimelineDay(
+                on, row.mark, total, position=position, has_void_figure=on < void_until
+            )
             note(day, change, row.event)
     for event in later:
-        change = abs(event.after - event.before) if event.after and event.before else Decimal(0)
+        change = Decimal(0)
+        if event.before is not None and event.after is not None:
+            change = abs(event.after - event.before)
         mark = _CHANGES.get(_kind(event)) if change else _mark(event, meetings)
         if mark and not event.voided_by:
             note(TimelineDay(event.on, mark), change, event)

@@ -16,11 +16,17 @@ from fastapi import Depends, Query
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, caller_of, page_router
-from api.pages.rendering import CutAsked, Page, PageCut, render
+from api.dependencies import CurrentLedger, caller_of, page_router
+from api.pages.current_page import Page
+from api.pages.rendering import CutAsked, PageCut, render
 from api.pages.scrutiny.matter_rows import matter_rows
 from api.pages.scrutiny.overview import other_seasons
-from api.pages.working_year.narrowing import Narrowed, NarrowedTo, findings_shown, page_of
+from api.pages.working_year.list_filters import (
+    ListFilters,
+    ListFiltersAsked,
+    findings_shown,
+    page_of,
+)
 from ledger.inspection.scrutiny.matters import (
     FOLDS,
     TAGS,
@@ -42,8 +48,9 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view
 from ledger.questions.organising.directory import names_in_season, names_over_time
 from ledger.questions.working_year.calendar import (
+    Findings,
+    describe_unrecorded_duties,
     findings_of_cluster,
-    unrecorded_duties_said,
     unrecorded_steps,
 )
 
@@ -64,17 +71,17 @@ class MatterFilter:
     body: str | None = None
     event: int = 0
 
-    def has(self, matter: SeasonMatter, cluster: str) -> bool:
+    def matches_matter(self, matter: SeasonMatter, cluster: str) -> bool:
         """Return whether a matter matches the cluster, fold, unit and author filters."""
         return (
             (not cluster or matter.concerns(cluster))
-            and self.part in {"", "all", matter.part}
+            and self.part in {"", "all", matter.fold}
             and (not self.unit or any(unit in matter.units for unit in self.unit.split(",")))
             and self.author in {"", *matter.authors}
         )
 
-    def means(self, remark: CheckRemark, filters: Narrowed, on: date) -> bool:
-        """Return whether a remark matches the filters on tag, kind, timing and overrides."""
+    def matches_remark(self, remark: CheckRemark, filters: ListFilters, on: date) -> bool:
+        """Return whether a remark matches the filters on tag, kind, timing, turn and overrides."""
         subject = remark.item
         if remark.label not in (self.why or TAGS):
             return False
@@ -82,7 +89,7 @@ class MatterFilter:
             return False
         if filters.late or filters.month or filters.turn:
             return remark.source == "finding" and bool(
-                findings_shown([subject], filters, on, str).of
+                findings_shown([subject], filters, on, str).total
             )
         return not (self.person or self.body or self.event) or (
             remark.source == "override"
@@ -92,18 +99,18 @@ class MatterFilter:
         )
 
     def without_other_overrides(
-        self, matter: SeasonMatter, filters: Narrowed, on: date
+        self, matter: SeasonMatter, filters: ListFilters, on: date
     ) -> SeasonMatter:
         """Return a matter with only those of its overrides that are asked for."""
         remarks = [
             remark
             for remark in matter.remarks
-            if remark.source != "override" or self.means(remark, filters, on)
+            if remark.source != "override" or self.matches_remark(remark, filters, on)
         ]
         return replace(matter, remarks=remarks)
 
 
-async def _wanted(
+async def _filter_from_query(
     why: Annotated[list[str] | None, Query()] = None,
     *,
     part: _Short = "",
@@ -123,10 +130,10 @@ async def _wanted(
 @router.get("/seasons/{season}/matters")
 def matters_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     cut: CutAsked,
-    asked: NarrowedTo,
-    wanted: Annotated[MatterFilter, Depends(_wanted)],
+    asked: ListFiltersAsked,
+    wanted: Annotated[MatterFilter, Depends(_filter_from_query)],
     *,
     season: Code | None = None,
     cluster: str = "",
@@ -151,53 +158,39 @@ def matters_page(
         raise Unknown("không có cụm, khối này")
     if season and cluster:
         findings_view = findings_of_cluster(ledger, season, cluster, **cut._asdict())
-    units, findings = wanted.unit.split(","), findings_view.findings if findings_view else ()
-    signals = answer.signals if isinstance(answer, SignalsView) else ()
-    with_gaps = (
-        signal for signal in signals if signal.unrecorded and cluster in {"", signal.cluster}
-    )
-    unrecorded_notes = unrecorded_steps(
-        (f for f in findings if not wanted.unit or f.unit in units),
-        (
-            (signal.cluster, signal.unrecorded)
-            for signal in with_gaps
-            if not wanted.unit or signal.units[0] in units
-        ),
-    )
-    if findings_view and findings_view.unrecorded_duties and not wanted.unit:
-        unrecorded_notes[""] = unrecorded_duties_said(findings_view.unrecorded_duties)
-
-    is_placed = cluster or wanted.part or wanted.unit or wanted.author
-    matters = [matter for matter in all_matters if not is_placed or wanted.has(matter, cluster)]
-    if is_pointed := bool(asked.narrows or wanted.person or wanted.body or wanted.event):
-        on = ledger.day_asked(*cut)
-        matters = [
-            matter for matter in matters if any(wanted.means(r, asked, on) for r in matter.remarks)
-        ]
-        if wanted.person or wanted.body or wanted.event:
-            matters = [wanted.without_other_overrides(matter, asked, on) for matter in matters]
+    unrecorded_notes = _unrecorded_notes(answer, findings_view, cluster, wanted.unit)
+    has_scope_filter = cluster or wanted.part or wanted.unit or wanted.author
+    matters = [
+        matter
+        for matter in all_matters
+        if not has_scope_filter or wanted.matches_matter(matter, cluster)
+    ]
+    is_pointed = bool(asked.is_filtering or wanted.person or wanted.body or wanted.event)
+    if is_pointed:
+        matters = _with_matching_remarks(matters, wanted, asked, ledger.day_asked(*cut))
     # The part "" is the main list. A specific filter merges folds into it.
     open_parts = {"", *(FOLDS if is_pointed or wanted.part else ())}
     open_parts |= {"other"} if wanted.why or wanted.unit or not season else set()
     counts = Counter(
-        tag for matter in matters if matter.part in {*open_parts, "other"} for tag in matter.labels
+        tag for matter in matters if matter.fold in {*open_parts, "other"} for tag in matter.labels
     )
     parts: dict[str, list[SeasonMatter]] = {part: [] for part in ("", *FOLDS)}
     for matter in matters:
         if not wanted.why or any(tag in matter.labels for tag in wanted.why):
-            parts["" if matter.part in open_parts else matter.part].append(matter)
+            parts["" if matter.fold in open_parts else matter.fold].append(matter)
     topics = {
         part: _count_topics([] if part == "late" else parts[part], wanted.why or TAGS)
         for part in FOLDS
     }
-    listed_matters, is_now = parts.pop(""), cut == (None, None)
+    listed_matters = parts.pop("")
+    is_now = cut == (None, None)
     rows_page = page_of(listed_matters, asked._replace(cluster=cluster), {})
     return render(
         request, "scrutiny/matter_list.html", page, answer=answer, season=season, names=names,
         wanted=vars(wanted), is_pointed=is_pointed, tags=TAGS, counts=counts,
         shown=rows_page, unrecorded=unrecorded_notes,
         rows=matter_rows(ledger, caller_of(request).person, reckoning, cut, rows_page.rows, season),
-        added=0 if wanted.part else sum(bool(matter.part) for matter in listed_matters),
+        added=0 if wanted.part else sum(bool(matter.fold) for matter in listed_matters),
         folded={part: len(members) for part, members in parts.items()},
         topics=topics,
         clusters=sorted({cluster, *(matter.cluster for matter in all_matters)} - {""}),
@@ -208,7 +201,12 @@ def matters_page(
 
 @router.get("/seasons/{season}/clusters/{cluster}/findings")
 def findings_page(
-    request: Request, ledger: Asked, season: Code, cluster: Code, cut: CutAsked, asked: NarrowedTo
+    request: Request,
+    ledger: CurrentLedger,
+    season: Code,
+    cluster: Code,
+    cut: CutAsked,
+    asked: ListFiltersAsked,
 ) -> Response:
     """Return the matters of a cluster that have findings."""
     return findings_of_season_page(request, ledger, season, cut, asked, cluster=cluster)
@@ -217,16 +215,53 @@ def findings_page(
 @router.get("/seasons/{season}/findings")
 def findings_of_season_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     cut: CutAsked,
-    asked: NarrowedTo,
+    asked: ListFiltersAsked,
     *,
     cluster: _Short = "",
 ) -> Response:
     """Return the matters that have findings."""
     matter_filter = MatterFilter(["finding", "absence"], part=request.query_params.get("part", ""))
     return matters_page(request, ledger, cut, asked, matter_filter, season=season, cluster=cluster)
+
+
+def _unrecorded_notes(
+    answer: Answer, findings_view: Findings | None, cluster: str, unit_filter: str
+) -> dict[str, str]:
+    """Return notes on steps never recorded; also on such duties, unless units are chosen."""
+    units = unit_filter.split(",")
+    findings = findings_view.findings if findings_view else ()
+    signals = answer.signals if isinstance(answer, SignalsView) else ()
+    with_gaps = (
+        signal for signal in signals if signal.unrecorded and cluster in {"", signal.cluster}
+    )
+    notes = unrecorded_steps(
+        (finding for finding in findings if not unit_filter or finding.unit in units),
+        (
+            (signal.cluster, signal.unrecorded)
+            for signal in with_gaps
+            if not unit_filter or signal.units[0] in units
+        ),
+    )
+    if findings_view and findings_view.unrecorded_duties and not unit_filter:
+        notes[""] = describe_unrecorded_duties(findings_view.unrecorded_duties)
+    return notes
+
+
+def _with_matching_remarks(
+    matters: Sequence[SeasonMatter], wanted: MatterFilter, filters: ListFilters, on: date
+) -> list[SeasonMatter]:
+    """Return the matters that have a matching remark, without overrides that were not asked for."""
+    matches = [
+        matter
+        for matter in matters
+        if any(wanted.matches_remark(remark, filters, on) for remark in matter.remarks)
+    ]
+    if wanted.person or wanted.body or wanted.event:
+        return [wanted.without_other_overrides(matter, filters, on) for matter in matches]
+    return matches
 
 
 def _count_topics(

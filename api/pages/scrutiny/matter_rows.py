@@ -19,12 +19,13 @@ from ledger.inspection.scrutiny.matters import (
     FOLDS,
     TAGS,
     SeasonMatter,
-    entered_late,
+    backdated_cures,
     season_matters,
 )
 from ledger.inspection.signals.override_list import OverrideView, bodies_concerned, override_views
 from ledger.journal.reckoning import Reckoning
 from ledger.ledger import Ledger
+from ledger.questions.inspecting.overrides import Override
 from ledger.questions.organising.directory import names_in_season
 
 
@@ -32,14 +33,14 @@ class MatterRow(NamedTuple):
     """A matter with what its row displays.
 
     Each override comes with the URLs of the desks (roles) from which the reader may object. `pin`
-    is the (kind, subject) under which the matter is pinned. `entered` has the recording dates of
-    remedies that were recorded long after their effective date.
+    is the (kind, subject) under which the matter is pinned. `late_entry_days` maps the position of
+    each remedy that was recorded long after its effective date to its recording date.
     """
 
     matter: SeasonMatter
     tags: Sequence[str]
     overrides: Sequence[tuple[OverrideView, Sequence[str]]]
-    entered: Mapping[int, date]
+    late_entry_days: Mapping[int, date]
     pin: tuple[str, str]
     is_pinned: bool
     concluded: Sequence[ConcludedSignal]
@@ -52,7 +53,7 @@ class UnitMatters(NamedTuple):
     units: Sequence[str]
     names: Mapping[str, str]
     rows: Sequence[MatterRow]
-    folded: Mapping[str, int]
+    fold_counts: Mapping[str, int]
 
 
 def unit_matters(
@@ -65,10 +66,10 @@ def unit_matters(
     """Return the part of the season's list that is about some units, the same for every reader."""
     cut = PageCut(as_of, valid_on)
     season_list = season_matters(ledger, season, *cut)
-    reckoning = season_list.read
+    reckoning = season_list.reckoning
     matters = [matter for matter in season_list.matters if {*units} & {*matter.units}]
-    rows = matter_rows(ledger, None, reckoning, cut, [m for m in matters if not m.part], season)
-    fold_counts = {part: sum(m.part == part for m in matters) for part in FOLDS}
+    rows = matter_rows(ledger, None, reckoning, cut, [m for m in matters if not m.fold], season)
+    fold_counts = {part: sum(m.fold == part for m in matters) for part in FOLDS}
     return UnitMatters(season, units, names_in_season(ledger, season, *cut), rows, fold_counts)
 
 
@@ -81,7 +82,7 @@ def matter_rows(
     season: str | None,
 ) -> list[MatterRow]:
     """Build the rows of some matters for a reader. `season` is None if they span several."""
-    overrides = [override for matter in matters for override in matter.of("override")]
+    overrides = [override for matter in matters for override in matter.results_from("override")]
     views = iter(override_views(ledger, reckoning, overrides) if overrides else ())
     desks = objecting_desks(ledger, person) if person and overrides and cut.as_of is None else {}
     pinnable = {matter: signals_of(matter) for matter in matters}
@@ -89,31 +90,43 @@ def matter_rows(
     if person and season and cut == (None, None):
         pins = pinned_subjects(ledger, person, season)
         conclusions = concluded_signals(ledger, person, season, chain(*pinnable.values()))
-    rows, entry_days = [], entered_late(reckoning, matters)
+    entry_days = backdated_cures(reckoning, matters)
+    rows = []
     for matter in matters:
         keys = [signal.key for signal in pinnable[matter]]
-        # Pin by the first signal, else by an overriding or cancelling event, else by the unit.
-        acts = (r.events[0] for r in matter.remarks if r.source in {"override", "cancellation"})
-        fallback_pin = next(
-            (("EVENT", str(r.position)) for r in acts), ("FIGURE", "".join(matter.units[:1]))
+        pin = ("SIGNAL", keys[0]) if keys else _pin_without_signal(matter)
+        tags = (
+            remark.tag or TAGS[label]
+            for label in TAGS
+            for remark in matter.remarks
+            if remark.label == label
         )
-        pin = ("SIGNAL", keys[0]) if keys else fallback_pin
-        tags = (r.tag or TAGS[s] for s in TAGS for r in matter.remarks if r.label == s)
-        objecting = (
-            bodies_concerned(override) - {r.by.body for r in override.objections}
-            for override in matter.of("override")
+        desks_by_override = (
+            _desks_to_object(each, desks) for each in matter.results_from("override")
         )
         rows.append(
             MatterRow(
                 matter=matter,
                 tags=[*dict.fromkeys(tags)],
-                overrides=[
-                    (next(views), [desks[b] for b in desks if b in may]) for may in objecting
-                ],
-                entered=entry_days,
+                overrides=[(next(views), paths) for paths in desks_by_override],
+                late_entry_days=entry_days,
                 pin=pin,
                 is_pinned=not pins.isdisjoint((pin[1], *keys)),
                 concluded=[conclusions[key] for key in keys if key in conclusions],
             )
         )
     return rows
+
+
+def _pin_without_signal(matter: SeasonMatter) -> tuple[str, str]:
+    """Pin a matter by an overriding or cancelling event, else by its unit."""
+    for remark in matter.remarks:
+        if remark.source in {"override", "cancellation"}:
+            return "EVENT", str(remark.events[0].position)
+    return "FIGURE", matter.units[0] if matter.units else ""
+
+
+def _desks_to_object(override: Override, desks: Mapping[str, str]) -> list[str]:
+    """Return the URLs of the `desks` whose organisation is concerned and has not objected."""
+    bodies = bodies_concerned(override) - {objection.by.body for objection in override.objections}
+    return [path for body, path in desks.items() if body in bodies]

@@ -11,7 +11,8 @@ from fastapi import APIRouter
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.pages.rendering import ENVIRONMENT, Page, render
+from api.pages.current_page import Page
+from api.pages.rendering import ENVIRONMENT, render
 from api.problems import NotServed
 from ledger.kernel.actors import Role
 

@@ -4,14 +4,14 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 from urllib.parse import urlencode
 
+from api.pages.current_page import address
 from api.pages.menu import desk
-from api.pages.rendering import address
 from ledger.kernel.actors import Role
 from ledger.ledger import Ledger
 from ledger.operations.first_start.checklist import Checklist, Preparation, checklist
 from ledger.questions.organising.accounts import started_by_page
-from ledger.questions.organising.coming_season import first_year
-from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.organising.coming_season import first_season_defaults
+from ledger.questions.organising.present_roles import PresentRole, work_context
 from ledger.questions.scoring.awaited_scores import has_scoring_begun
 
 _NAMES: Mapping[Preparation, str] = {
@@ -23,7 +23,7 @@ _NAMES: Mapping[Preparation, str] = {
     "letterhead": "Ghi thể thức văn bản",
     "backup": "Sao lưu",
 }
-_FIRST = frozenset({"rules", "season", "units", "criteria"})
+_NEEDED_FOR_SCORING = frozenset({"rules", "season", "units", "criteria"})
 
 
 class ChecklistLine(NamedTuple):
@@ -52,7 +52,7 @@ def preparations(ledger: Ledger, roles: Sequence[PresentRole]) -> list[Checklist
         }
         paths["backup"] = _desk_address(admin, "/backup")
     if standing:
-        paths |= _of_standing_body(ledger, standing, answer)
+        paths |= _standing_body_paths(ledger, standing, answer)
     for head in roles:
         if head.role is Role.HEAD and answer.season and head.cluster in answer.without_criteria:
             params = {"season": answer.season.season, "cluster": head.cluster}
@@ -67,19 +67,28 @@ def preparations(ledger: Ledger, roles: Sequence[PresentRole]) -> list[Checklist
 
 def is_under_way(ledger: Ledger, lines: Sequence[ChecklistLine]) -> bool:
     """Return whether scoring has begun, and the checklist lacks nothing that scores need."""
-    is_ready = bool(lines) and not any(line.missing for line in lines if line.code in _FIRST)
+    is_ready = bool(lines) and not any(
+        line.missing for line in lines if line.code in _NEEDED_FOR_SCORING
+    )
     return is_ready and has_scoring_begun(ledger)
 
 
 def next_preparation(ledger: Ledger, person: str) -> list[tuple[str, str]]:
-    """Return links to the next setup step that scoring needs, and to the checklist."""
-    lines = preparations(ledger, at_work(ledger, person, ledger.today()).roles)
+    """Return links to the next setup step, if scoring needs it, and to the checklist.
+
+    Return none once the checklist is complete, or scoring is under way.
+    """
+    lines = preparations(ledger, work_context(ledger, person, ledger.today()).roles)
     left = [] if is_under_way(ledger, lines) else [line for line in lines if line.missing]
-    ways = [(line.name, line.path) for line in left[:1] if line.path and line.code in _FIRST]
+    ways = [
+        (line.name, line.path)
+        for line in left[:1]
+        if line.path and line.code in _NEEDED_FOR_SCORING
+    ]
     return [*ways, (f"Chuẩn bị sổ: còn {len(left)} việc", "/")] if left else []
 
 
-def _of_standing_body(
+def _standing_body_paths(
     ledger: Ledger, role: PresentRole, answer: Checklist
 ) -> dict[Preparation, str]:
     """Return the URL of each setup step that the council's secretariat can do now."""
@@ -88,7 +97,7 @@ def _of_standing_body(
         "letterhead": _desk_address(role, f"/letterheads/{answer.council.code(1)}"),
     }
     if answer.season is None:
-        year = first_year(answer.council.from_day or ledger.today())
+        year = first_season_defaults(answer.council.from_day or ledger.today())
         paths["season"] = _desk_address(
             role, "/acts/season.open", regulation=answer.regulation, **year
         )

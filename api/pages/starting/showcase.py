@@ -21,7 +21,7 @@ _TOP, _DEPTH = 26, 30
 
 
 class Level(NamedTuple):
-    """A total in a small step chart: from and to in per cent, its height in pixels."""
+    """A total in a step chart: `begin` and `end` in per cent, `y` in pixels from the top."""
 
     total: Decimal
     begin: int
@@ -29,7 +29,7 @@ class Level(NamedTuple):
     y: int
 
 
-class Door(NamedTuple):
+class TourTile(NamedTuple):
     """A tour as the first page offers it; `figures` are what its chart shows."""
 
     name: str
@@ -57,12 +57,12 @@ class Showcase(NamedTuple):
 
     season: SeasonListed
     card: Explanation
-    doors: Sequence[Door]
+    doors: Sequence[TourTile]
 
 
 def showcase(ledger: Ledger) -> Showcase | None:
-    """Return what the first page shows; None while the council has decided on no card."""
-    return ledger.kept.cached_result(("showcase", ledger.today()), lambda: _showcase(ledger))
+    """Return the first page's content; None until a unit's first-season dispute is decided."""
+    return ledger.cache.cached_result(("showcase", ledger.today()), lambda: _showcase(ledger))
 
 
 def _showcase(ledger: Ledger) -> Showcase | None:
@@ -74,7 +74,7 @@ def _showcase(ledger: Ledger) -> Showcase | None:
     return None
 
 
-def _doors(ledger: Ledger) -> Iterator[Door]:
+def _doors(ledger: Ledger) -> Iterator[TourTile]:
     """Yield a door for each tour with something to show, preferring an undisputed criterion."""
     persons = people(ledger)
     for name, tour in TOURS.items():
@@ -85,7 +85,7 @@ def _doors(ledger: Ledger) -> Iterator[Door]:
         if casts:
             person, cast = min(casts, key=lambda pair: _count_disagreements(ledger, pair[1]))
             path = steps_of(name, cast)[0].path
-            yield Door(name, tour, person, path, cast, _figures(ledger, cast))
+            yield TourTile(name, tour, person, path, cast, _figures(ledger, cast))
 
 
 def _count_disagreements(ledger: Ledger, cast: Cast) -> int:

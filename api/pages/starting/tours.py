@@ -21,11 +21,11 @@ from ledger.questions.disagreements.stake import stakes_of
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.organising.directory import directory, names_now
 from ledger.questions.organising.persons import NOBODY
-from ledger.questions.organising.present_roles import PresentRole, at_work
+from ledger.questions.organising.present_roles import PresentRole, work_context
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.working_year.turns import turns
 
-COOKIE = "thidua_tour"
+TOUR_COOKIE = "thidua_tour"
 
 Cast = Mapping[str, str]
 """What a tour is about: the values of the names in braces in its steps."""
@@ -44,7 +44,7 @@ class TourStep(NamedTuple):
 
 
 class Tour(NamedTuple):
-    """A guided entrance: for which role, its question, and its steps; the last is the result."""
+    """A tour: its audience, the question it answers, and its steps; the last is the result."""
 
     who: str
     role: Role
@@ -53,16 +53,16 @@ class Tour(NamedTuple):
     steps: tuple[TourStep, ...]
 
 
-class Strip(NamedTuple):
-    """A visitor's progress on a tour. `at` is the step from 1, or 0 on a page outside the tour."""
+class TourProgress(NamedTuple):
+    """A visitor's place on a tour. `step_number` counts from 1; it is 0 on a page outside it."""
 
     name: str
-    at: int
+    step_number: int
     steps: tuple[TourStep, ...]
 
 
-def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
-    """Return the inspector's cast: the latest season's first signal about a changed total.
+def _inspector_cast(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
+    """Return the inspector's cast: a signal about a changed total, in the latest season with one.
 
     A signal is a suspicious pattern. One that cites a file altered after signing is preferred,
     because the tour has a step for that.
@@ -86,11 +86,12 @@ def _first_signal(ledger: Ledger, _: Actor, __: PresentRole) -> Cast | None:
     return None
 
 
-def _waiting_matter(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
+def _council_cast(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
     """Return the council's cast: a disagreement, ideally awaiting a vote that affects an award."""
     for season in role.seasons:
         rows = [row for row in disputes(ledger, season).disputes if row.claimed is not None]
-        reckoning, waiting = ledger.reckoning(), {r.dispute for r in rows if r.stage == "ESCALATED"}
+        reckoning = ledger.reckoning()
+        waiting = {row.dispute for row in rows if row.stage == "ESCALATED"}
         affecting_awards = {
             code for code, stake in stakes_of(reckoning, season, waiting).items() if stake.awards
         }
@@ -108,13 +109,13 @@ def _waiting_matter(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | N
     return None
 
 
-def _lowered_line(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
+def _unit_cast(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | None:
     """Return a unit's cast: its latest loss of points that it can still dispute.
 
     A criterion that is not yet disputed is preferred.
     """
     for season in role.seasons:
-        if not any(turn.own_card for turn in turns(ledger, season, actor)):
+        if not any(turn.is_on_own_card for turn in turns(ledger, season, actor)):
             continue
         card = explanation(ledger, season, actor.body)
         disputed_lines = {
@@ -122,7 +123,8 @@ def _lowered_line(ledger: Ledger, actor: Actor, role: PresentRole) -> Cast | Non
         }
         losses = (step for step in reversed(card.way[1:]) if step.delta < 0)
         loss = min(losses, key=lambda step: step.criterion in disputed_lines, default=None)
-        for line in (line for line in card.lines if loss and line.criterion == loss.criterion):
+        line = next((row for row in card.lines if loss and row.criterion == loss.criterion), None)
+        if line is not None:
             fields = {
                 "season": season, "cluster": card.cluster, "kind": "SCORE", "unit": actor.body,
                 "criterion": line.criterion, "claimed": viet(line.own) if line.own else "",
@@ -136,7 +138,7 @@ _CHECK = TourStep(
     "Kiểm tra rồi ghi vào sổ", "Đọc lại điều sẽ ghi, rồi bấm «Ghi vào sổ».", template="check.html"
 )
 TOURS: Mapping[str, Tour] = {
-    "inspector": Tour("Thanh tra", Role.INSPECTOR, "Nên kiểm tra ở đâu?", _first_signal, (
+    "inspector": Tour("Thanh tra", Role.INSPECTOR, "Nên kiểm tra ở đâu?", _inspector_cast, (
         TourStep(
             "Xem việc cần xem", "Sổ xếp lên đầu những đơn vị nên kiểm tra trước, như {name}.",
             "/seasons/{season}/matters",
@@ -163,7 +165,7 @@ TOURS: Mapping[str, Tour] = {
             template="case_report.html",
         ),
     )),
-    "council": Tour("Hội đồng", Role.COUNCIL, "Quyết định mức điểm nào?", _waiting_matter, (
+    "council": Tour("Hội đồng", Role.COUNCIL, "Quyết định mức điểm nào?", _council_cast, (
         TourStep(
             "Xem chương trình phiên họp", "Đây là những việc chờ Hội đồng quyết định.",
             "/desk/{body}:COUNCIL/seasons/{season}/session",
@@ -179,7 +181,7 @@ TOURS: Mapping[str, Tour] = {
             "receipt.html",
         ),
     )),
-    "unit": Tour("Đơn vị", Role.MEMBER, "Vì sao điểm thay đổi?", _lowered_line, (
+    "unit": Tour("Đơn vị", Role.MEMBER, "Vì sao điểm thay đổi?", _unit_cast, (
         TourStep(
             "Xem lý do bị trừ điểm", "Tiêu chí {criterion} bị trừ điểm: ai trừ, vì sao?",
             "/seasons/{season}/units/{unit}/scorecard",
@@ -194,7 +196,7 @@ TOURS: Mapping[str, Tour] = {
         ),
     )),
 }  # fmt: skip
-_ACTS = "dispute."
+_TOUR_ACT_PREFIX = "dispute."
 """The name prefix of the commands that a visitor submits on a tour."""
 
 
@@ -203,16 +205,16 @@ def cast_for(ledger: Ledger, name: str, person: str) -> Cast | None:
     tour, today = TOURS[name], ledger.today()
 
     def ask() -> Cast | None:
-        for role in at_work(ledger, person, today).roles:
+        for role in work_context(ledger, person, today).roles:
             if role.role is tour.role:
                 return tour.cast(ledger, role.actor(person), role)
         return None
 
-    return ledger.kept.cached_result(("tour", name, person, today), ask)
+    return ledger.cache.cached_result(("tour", name, person, today), ask)
 
 
 def steps_of(name: str, cast: Cast) -> tuple[TourStep, ...]:
-    """Return the steps of a tour with their words and addresses filled in."""
+    """Return a tour's steps, filled in from `cast`; the step on a file only if it has one."""
     return tuple(
         step._replace(says=step.says.format_map(cast), path=step.path.format_map(cast))
         for step in TOURS[name].steps
@@ -220,19 +222,21 @@ def steps_of(name: str, cast: Cast) -> tuple[TourStep, ...]:
     )
 
 
-def strip(request: Request, template: str, context: Mapping[str, object]) -> Strip | None:
+def tour_progress(
+    request: Request, template: str, context: Mapping[str, object]
+) -> TourProgress | None:
     """Return where the reader of a page is on their tour; None if they are on none."""
-    name = request.cookies.get(COOKIE, "")
+    name = request.cookies.get(TOUR_COOKIE, "")
     person = request.state.caller.person
     cast = cast_for(request.app.state.ledger, name, person) if name in TOURS else None
     if cast is None:
         return None
     steps = steps_of(name, cast)
-    is_tour_act = getattr(context.get("form"), "act", _ACTS).startswith(_ACTS)
+    is_tour_act = getattr(context.get("form"), "act", _TOUR_ACT_PREFIX).startswith(_TOUR_ACT_PREFIX)
     heard = context.get("answer")
     vote = heard.ballot if isinstance(heard, HearingSheet) else None
-    if TOURS[name].role is Role.COUNCIL and vote and vote.ballot.carried:
-        return Strip(name, len(steps), steps)
+    if TOURS[name].role is Role.COUNCIL and vote and vote.ballot.has_passed:
+        return TourProgress(name, len(steps), steps)
     path, query = request.scope["path"], request.scope["query_string"].decode("latin-1")
     matches = [
         number
@@ -241,4 +245,4 @@ def strip(request: Request, template: str, context: Mapping[str, object]) -> Str
         or (is_tour_act and step.template == template.rpartition("/")[2])
     ]
     exactly = [number for number in matches if steps[number - 1].path == f"{path}?{query}"]
-    return Strip(name, next(iter(exactly or matches), 0), steps)
+    return TourProgress(name, next(iter(exactly or matches), 0), steps)

@@ -1,1 +1,1 @@
-"""Pages on a cluster's working year: meetings, duties and reports."""
+"""Pages on the duties of a working year, for one cluster or all, and their list filters."""

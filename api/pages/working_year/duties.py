@@ -1,15 +1,20 @@
-"""The page of a season's late and missing duties, over all clusters."""
+"""The page and spreadsheet of a season's late and missing duties, over all clusters.
+
+A duty is a task with a deadline. `cut` is the point in time shown, `asked` the list's filters,
+and `before` a typed date: with it, only the duties due by then and not yet done are listed.
+"""
 
 from starlette.requests import Request
 from starlette.responses import Response
 
-from api.asking import Asked, page_router
+from api.dependencies import CurrentLedger, page_router
 from api.downloads import dated_name, download
+from api.pages.current_page import Page
 from api.pages.inspecting.event_list import day_typed
-from api.pages.rendering import CutAsked, Page, render
-from api.pages.working_year.duty_grid import by_cluster
-from api.pages.working_year.narrowing import (
-    NarrowedTo,
+from api.pages.rendering import CutAsked, render
+from api.pages.working_year.duty_grid import duty_grid_by_cluster
+from api.pages.working_year.list_filters import (
+    ListFiltersAsked,
     disputes_asked_for,
     duties_asked_for,
     duties_of_many_shown,
@@ -18,7 +23,7 @@ from ledger.exports.workbooks.duties import sheet_of_duties
 from ledger.exports.workbooks.sheet import XLSX, workbook
 from ledger.kernel.values import Code
 from ledger.questions.organising.directory import names_in_season, season_listed
-from ledger.questions.working_year.calendar import unrecorded_duties_said
+from ledger.questions.working_year.calendar import describe_unrecorded_duties
 from ledger.questions.working_year.season_duties import LATENESS, season_duties
 
 router = page_router()
@@ -27,10 +32,10 @@ router = page_router()
 @router.get("/seasons/{season}/duties")
 def duties_page(
     request: Request,
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     cut: CutAsked,
-    asked: NarrowedTo,
+    asked: ListFiltersAsked,
     before: str = "",
     cluster: str = "",
 ) -> Response:
@@ -51,7 +56,7 @@ def duties_page(
         status=422 if fault else 200,
         answer=answer,
         shown=duties_of_many_shown(answer.duties, asked, answer.on, answer.disputes),
-        grid=by_cluster(duties_asked_for(answer.duties, asked, answer.on)),
+        grid=duty_grid_by_cluster(duties_asked_for(answer.duties, asked, answer.on)),
         disputes=disputes_asked_for(answer.disputes, asked, answer.on),
         season=season_info,
         names=names_in_season(ledger, season, **cut._asdict()),
@@ -59,16 +64,16 @@ def duties_page(
         asked=day,
         fault=fault,
         lateness=LATENESS,
-        unrecorded=unrecorded_duties_said(answer.unrecorded_duties),
+        unrecorded=describe_unrecorded_duties(answer.unrecorded_duties),
     )
 
 
 @router.get("/seasons/{season}/duties.xlsx")
 def duties_as_workbook(
-    ledger: Asked,
+    ledger: CurrentLedger,
     season: Code,
     cut: CutAsked,
-    asked: NarrowedTo,
+    asked: ListFiltersAsked,
     before: str = "",
     cluster: str = "",
 ) -> Response:

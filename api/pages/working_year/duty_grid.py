@@ -1,4 +1,8 @@
-"""Duties as grids: those of a season by duty and cluster, those of a cluster by month."""
+"""Duties as grids: those of a season by duty and cluster, those of a cluster by month.
+
+A duty is something that must be done by a deadline. Its lateness is, from the worst: MISSING
+(overdue), COMING (due soon and not done) or LATE (done after the deadline).
+"""
 
 from collections.abc import Iterable
 from datetime import date
@@ -9,7 +13,7 @@ from ledger.questions.working_year.season_duties import LATENESS, DutyOfMany, la
 
 
 class DutyCell(NamedTuple):
-    """The worst lateness of some duties, and how many have it; None if all were in time."""
+    """The worst lateness of some duties (None if none has any), and how many have it."""
 
     lateness: str | None
     duties: int
@@ -30,7 +34,7 @@ def subject_of(duty: DutyOfMany) -> str:
     return duty.name.partition(": tháng ")[0]
 
 
-def by_cluster(duties: Iterable[DutyOfMany]) -> DutyGrid:
+def duty_grid_by_cluster(duties: Iterable[DutyOfMany]) -> DutyGrid:
     """Return the grid of what is late, missing or coming."""
     grid: dict[str, dict[str | None, list[str | None]]] = {}
     totals = dict.fromkeys(LATENESS, 0)
@@ -43,7 +47,7 @@ def by_cluster(duties: Iterable[DutyOfMany]) -> DutyGrid:
     return DutyGrid(rows, totals)
 
 
-def by_month(duties: Iterable[DutyTold]) -> dict[date, DutyCell]:
+def duty_cells_by_month(duties: Iterable[DutyTold]) -> dict[date, DutyCell]:
     """Return a cell for each month in which something is due, by its first day."""
     states: dict[date, list[str | None]] = {}
     for duty in duties:

@@ -12,7 +12,7 @@ from ledger.acts.administering.reading_passes import passes_of
 from ledger.acts.policy import holds_role, require
 from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
-from ledger.aggregates.reading_pass import STREAM, PassRevoked, ReadingPasses
+from ledger.aggregates.reading_pass import PASSES_STREAM, PassRevoked, ReadingPasses
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor
@@ -58,7 +58,7 @@ def revoke_own(ledger: Ledger, number: int, person: str) -> None:
         raise NotAllowed(phrase("anh/chị không có khóa ghi sổ số {number}", number=number))
     if not row.revoked_at:
         desk = Desk(ledger, Mandate(by=row.acts_as, on=ledger.today()), Scope())
-        desk.decide(ReadingPasses, STREAM, lambda passes: passes.revoke(number))
+        desk.decide(ReadingPasses, PASSES_STREAM, lambda passes: passes.revoke(number))
 
 
 def _rows(ledger: Ledger, person: str | None = None) -> list[ListedPass]:
@@ -66,10 +66,10 @@ def _rows(ledger: Ledger, person: str | None = None) -> list[ListedPass]:
     passes = passes_of(ledger)
     issues = [
         event
-        for event in passes.issued
+        for event in passes.issue_events
         if not person or (event.facts.acting and event.by.person == person)
     ]
-    valid = {event.facts.number for event in passes.valid(today)}
+    valid = {event.facts.number for event in passes.valid_passes(today)}
     lapsed_numbers = {
         event.facts.number
         for event in issues

@@ -13,11 +13,11 @@ from ledger.acts.rights import LEADS, granted_role
 from ledger.aggregates.account import Accounts, AccountUnlinked
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.reading_pass import PassIssued
-from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.aggregates.role_binding import HeldRole, RoleBinding
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import Recorded
 from ledger.ledger import Ledger
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 
 
 def has_lapsed(ledger: Ledger, issue_event: Recorded[PassIssued]) -> bool:
@@ -31,21 +31,23 @@ def has_lapsed(ledger: Ledger, issue_event: Recorded[PassIssued]) -> bool:
             for event in accounts
         )
         or bool(issue_event.facts.on_trial and person_choice.has_ended(ledger))
-        or not held_since(ledger, issue_event.by, issue_event.on, issue_event.position)
+        or not has_held_role_since(ledger, issue_event.by, issue_event.on, issue_event.position)
     )
 
 
-def held_since(ledger: Ledger, actor: Actor, first_day: date, position: int) -> bool:
+def has_held_role_since(ledger: Ledger, actor: Actor, first_day: date, position: int) -> bool:
     """Return whether a role was held without a break from a day until today.
 
     Every version of the person's roles since `position` must say so. Thus neither a backdated grant
-    nor an ending that is taken back revives a pass.
+    nor an ending that is taken back revives a pass. A head's or deputy's unit must also have held
+    that post in its cluster on each of those days.
     """
     today = ledger.today()
-    held_role = Held(actor.body, granted_role(actor.role))
+    held_role = HeldRole(actor.body, granted_role(actor.role))
     stream = RoleBinding.stream_id(actor.person)
     history = ledger.journal.history(stream)
-    for version in range(sum(r.position <= position for r in history), len(history) + 1):
+    first_version = sum(event.position <= position for event in history)
+    for version in range(first_version, len(history) + 1):
         bindings = RoleBinding.folded(stream, history[:version]).bindings
         if not any(
             binding.what == held_role and binding.covers(first_day) and binding.covers(today)
@@ -55,7 +57,7 @@ def held_since(ledger: Ledger, actor: Actor, first_day: date, position: int) -> 
     if actor.role not in LEADS:
         return True
     days = [first_day + timedelta(n) for n in range((today - first_day).days + 1)]
-    for role in at_work(ledger, actor.person, today).roles:
+    for role in work_context(ledger, actor.person, today).roles:
         if (role.body, role.role) == (actor.body, actor.role) and role.cluster:
             cluster = ledger.state(Cluster, role.cluster)
             for season in role.seasons:

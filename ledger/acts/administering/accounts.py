@@ -1,7 +1,9 @@
-"""Acts on accounts (tài khoản đăng nhập): an ADMIN says which person signs in with which account.
+"""Commands by which an ADMIN sets which person signs in with which account (tài khoản đăng nhập).
 
-Issuer and subject are private fields: they are neither in the event nor in the fingerprint of the
-command. They are kept in a table outside the journal, from which unlinking erases them.
+An account is identified by its identity provider (issuer) and its name there (subject). These are
+private fields: they are neither in the event nor in the fingerprint of the command. Events hold
+only a salted hash, the account's `mark`. The fields are kept in a table outside the journal, which
+is written along with the events (`beside`), and from which unlinking erases them.
 """
 
 from collections.abc import Sequence
@@ -10,7 +12,7 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import PRIVATE, Desk, act
-from ledger.acts.administering.administrators import keep_administrator
+from ledger.acts.administering.administrators import require_remaining_admin
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.account import Accounts
 from ledger.journal.beside.accounts import IssuerAccount, account_upsert, accounts_deletion
@@ -19,7 +21,7 @@ from ledger.journal.statements import Write
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import Code
-from ledger.questions.organising.accounts import STREAM, account_of, accounts_of, is_known
+from ledger.questions.organising.accounts import STREAM, account_of, accounts_of, is_known_person
 
 _PRINTABLE = r"^[^\x00-\x1f\x7f]+$"
 Issuer = Annotated[
@@ -54,7 +56,7 @@ def link(
 ) -> Receipt:
     """Let a person of the ledger sign in with an account."""
     desk.faults.check(
-        is_known(desk.ledger, person),
+        is_known_person(desk.ledger, person),
         f"sổ cái chưa giao vai trò nào cho người mang mã {person}; hãy giao vai trò trước",
         field="person",
     )
@@ -86,11 +88,13 @@ def unlink(
         for link in accounts_of(desk.ledger, person)
         if identity_issuer in {None, link.issuer} and account in {None, link.subject}
     ]
-    acts, writes = unlinking(person, accounts)
-    return desk.record(acts, relies_on=keep_administrator(desk, acts[0], "account"), beside=writes)
+    acts, writes = plan_unlinking(person, accounts)
+    return desk.record(
+        acts, relies_on=require_remaining_admin(desk, acts[0], "account"), beside=writes
+    )
 
 
-def unlinking(
+def plan_unlinking(
     person: str, accounts: Sequence[IssuerAccount]
 ) -> tuple[list[Act[Accounts]], list[Write]]:
     """Return the decision that unlinks a person's accounts, and the rows written with it."""

@@ -1,7 +1,7 @@
 """Stop the ledger from losing its last administrator (người quản trị).
 
 Only an administrator can grant roles and link accounts. So every command that can remove an
-administrator's role or account calls `keep_administrator` first.
+administrator's role or account calls `require_remaining_admin` first.
 """
 
 from collections.abc import Sequence
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from ledger.acts.act import Desk
 from ledger.acts.scoring.recomputing import preview_events
 from ledger.aggregates.account import Accounts
-from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.aggregates.role_binding import HeldRole, RoleBinding
 from ledger.journal.journal import Act
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
@@ -21,15 +21,15 @@ from ledger.kernel.values import viet_day
 from ledger.rulebook.binding import Binding
 
 
-class _Term(NamedTuple):
+class _AdminTerm(NamedTuple):
     """The days of one administrator, and whether that person has an account to sign in with."""
 
     person: str
-    days: Binding[Held]
-    signs_in: bool
+    days: Binding[HeldRole]
+    has_account: bool
 
 
-def keep_administrator(
+def require_remaining_admin(
     desk: Desk, change: Act[Any], field: str, also: Sequence[Act[Any]] = ()
 ) -> dict[str, int]:
     """Check that a change of roles or accounts leaves an administrator; return the versions read.
@@ -50,7 +50,7 @@ def keep_administrator(
     for event in preview_events(desk, [change, *also]):
         new_histories[event.stream] = (*new_histories.get(event.stream, ()), event)
     before, after = _terms(histories), _terms(new_histories)
-    if day := _first_lost(before, after, today):
+    if day := _first_uncovered_day(before, after, today):
         raise Refused(
             both(
                 f"từ ngày {viet_day(day)} sổ sẽ không còn người quản trị nào; hãy giao vai trò "
@@ -60,8 +60,9 @@ def keep_administrator(
             ),
             field=field,
         )
-    before_in, after_in = ([term for term in terms if term.signs_in] for terms in (before, after))
-    if day := _first_lost(before_in, after_in, today):
+    with_account_before = [term for term in before if term.has_account]
+    with_account_after = [term for term in after if term.has_account]
+    if day := _first_uncovered_day(with_account_before, with_account_after, today):
         raise Refused(
             both(
                 f"từ ngày {viet_day(day)} sẽ không còn người quản trị nào có tài khoản đăng nhập; "
@@ -74,19 +75,23 @@ def keep_administrator(
     return {stream: len(histories.get(stream, ())) for stream in streams}
 
 
-def _terms(histories: Histories) -> list[_Term]:
+def _terms(histories: Histories) -> list[_AdminTerm]:
     terms = []
     for stream, history in histories.items():
         kind, _, person = stream.partition("/")
-        for days in RoleBinding.folded(stream, history).bindings if kind == "role" else ():
+        if kind != "role":
+            continue
+        for days in RoleBinding.folded(stream, history).bindings:
             if days.what.role is Role.ADMIN:
                 accounts = Accounts.stream_id(person)
                 links = Accounts.folded(accounts, histories.get(accounts, ())).linked
-                terms.append(_Term(person, days, bool(links)))
+                terms.append(_AdminTerm(person, days, bool(links)))
     return terms
 
 
-def _first_lost(before: Sequence[_Term], after: Sequence[_Term], today: date) -> date | None:
+def _first_uncovered_day(
+    before: Sequence[_AdminTerm], after: Sequence[_AdminTerm], today: date
+) -> date | None:
     """Return the first date from today on that `before` covers but `after` does not, or None."""
     ends = (term.days.to_day for term in after)
     boundary_days = {
@@ -98,5 +103,5 @@ def _first_lost(before: Sequence[_Term], after: Sequence[_Term], today: date) ->
     return min((day for day in lost_days if day >= today), default=None)
 
 
-def _covers(terms: Sequence[_Term], day: date) -> bool:
+def _covers(terms: Sequence[_AdminTerm], day: date) -> bool:
     return any(term.days.covers(day) for term in terms)

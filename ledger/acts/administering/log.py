@@ -7,11 +7,11 @@ events that have no entry yet, replace or recover the key, and confirm a clock t
 from collections.abc import Iterator
 
 from ledger.acts.act import Desk, act
-from ledger.acts.needed import Reason
 from ledger.acts.offering import Offering
 from ledger.acts.policy import KEY_RECOVER, Scope, require
+from ledger.acts.required_fields import Reason
 from ledger.acts.rights import ADMIN
-from ledger.aggregates.log import STREAM, AppKey, FirstDoubtful, LastDoubtful, Log
+from ledger.aggregates.log import LOG_STREAM, AppKey, FirstDoubtful, LastDoubtful, Log
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.beside import code_keys
 from ledger.journal.clock import SET_BACK
@@ -34,7 +34,7 @@ from ledger.ledger import Ledger
 def begin_log(desk: Desk) -> Receipt:
     """Give every older event its signed entry, once; no other event is recorded meanwhile."""
     return desk.ledger.journal.begin_entries(
-        Log, STREAM, Log.begin, under=desk.mandate, content=desk.content
+        Log, LOG_STREAM, Log.begin, under=desk.mandate, content=desk.content
     )
 
 
@@ -61,7 +61,7 @@ def replace_app_key(
     has_signed = desk.ledger.journal.has_signed(app)
     replacing = Act(
         Log,
-        STREAM,
+        LOG_STREAM,
         lambda log: log.replace_key(
             app, signing=signing, document=document, reason=reason, has_signed=has_signed
         ),
@@ -70,7 +70,7 @@ def replace_app_key(
 
 
 def _code_keys_for(ledger: Ledger, app: str) -> list[Write]:
-    """Return the write that encrypts the keys of one-time codes with the announced key.
+    """Return the writes that re-encrypt the one-time code keys with `app`, if it is available.
 
     The old key may be gone after a restart, if it is only in memory or in a variable.
     """
@@ -78,7 +78,7 @@ def _code_keys_for(ledger: Ledger, app: str) -> list[Write]:
     if (new_key := next((key for key in available if key.vkey == app), None)) is None:
         return []
     with ledger.glancing() as connection:
-        return code_keys.encrypting_with(new_key, code_keys.stored_keys(connection), available)
+        return code_keys.reencryption_writes(new_key, code_keys.stored_keys(connection), available)
 
 
 @act(
@@ -99,15 +99,17 @@ def confirm_clock(
 
     If the last event lies in the future, only `thidua log clock` can record it.
     """
+    # `clocks.now` is the database's time, which dates events, and `clocks.service` this machine's.
+    # `is_behind` means that the last event lies in the future.
     clocks, journal = desk.ledger.clocks(), desk.ledger.journal
-    now, latest = viet_moment(clocks.now), viet_moment(clocks.last)
-    if clocks.is_behind and not desk.ledger.sets_back:
+    now, latest = viet_moment(clocks.now), viet_moment(clocks.last_recorded_at)
+    if clocks.is_behind and not desk.ledger.can_reset_clock:
         raise Refused(f"bây giờ là {now}, mà sổ đã ghi đến {latest}; nếu giờ đúng, hãy {SET_BACK}")
     ahead = journal.recorded_after(clocks.now) if clocks.is_behind else []
     minutes = round((clocks.service - clocks.now).total_seconds() / 60)
     receipt = desk.decide(
         Log,
-        STREAM,
+        LOG_STREAM,
         lambda log: log.confirm_clock(
             first=first,
             last=last,
@@ -138,7 +140,7 @@ def recover(ledger: Ledger, actor: Actor, reason: str, document: DocumentRef) ->
     has_signed = ledger.journal.has_signed(app)
     return ledger.journal.decide(
         Log,
-        STREAM,
+        LOG_STREAM,
         lambda log: log.recover_key(
             app, lost=lost_key, document=document, reason=reason, has_signed=has_signed
         ),
@@ -146,18 +148,18 @@ def recover(ledger: Ledger, actor: Actor, reason: str, document: DocumentRef) ->
     )
 
 
-def begin_by_itself(ledger: Ledger) -> Receipt | None:
+def begin_log_at_startup(ledger: Ledger) -> Receipt | None:
     """Give older events their entries when a program with the embedded database starts.
 
     This is recorded in an administrator's name. None: no entry is missing, or there is no
     administrator.
     """
-    admin = next(administrators(ledger), None) if ledger.journal.wants_entries() else None
+    admin = next(administrators(ledger), None) if ledger.journal.has_unsigned_events() else None
     if admin is None:
         return None
     return ledger.journal.begin_entries(
         Log,
-        STREAM,
+        LOG_STREAM,
         lambda log, older: log.begin(older, by_itself=True),
         under=Mandate(by=admin, on=ledger.today()),
     )
@@ -166,6 +168,6 @@ def begin_by_itself(ledger: Ledger) -> Receipt | None:
 def administrators(ledger: Ledger) -> Iterator[Actor]:
     """Yield today's administrators, in the order of their codes."""
     for binding in ledger.states(RoleBinding).values():
-        for body, role in binding.held(ledger.today()):
+        for body, role in binding.roles_on(ledger.today()):
             if role is Role.ADMIN:
                 yield Actor(person=binding.code(1), body=body, role=role)

@@ -3,7 +3,7 @@
 from ledger.acts.act import Desk, act
 from ledger.acts.rights import ADMIN
 from ledger.aggregates.reading_pass import (
-    STREAM,
+    PASSES_STREAM,
     LastDay,
     PassHash,
     PassName,
@@ -18,7 +18,7 @@ NAME_TAKEN = "đã có khóa đang dùng mang tên này; hãy đặt tên khác,
 
 def passes_of(ledger: Ledger) -> ReadingPasses:
     """Return all passes as they are now, with their names."""
-    return ReadingPasses.folded(STREAM, ledger.journal.history(STREAM))
+    return ReadingPasses.folded(PASSES_STREAM, ledger.journal.history(PASSES_STREAM))
 
 
 @act(
@@ -26,7 +26,7 @@ def passes_of(ledger: Ledger) -> ReadingPasses:
     "reading-passes",
     says="Cấp khóa đọc số liệu cho chương trình",
     may=(ADMIN,),
-    stream=STREAM,
+    stream=PASSES_STREAM,
 )
 def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) -> Receipt:
     """Issue a pass whose secret only the author knows; the ledger gets its SHA-256."""
@@ -35,7 +35,7 @@ def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) 
     desk.faults.check(  # not in the decision, which does not see erasable fields
         all(
             name != other.facts.name
-            for other in current_passes.valid(today)
+            for other in current_passes.valid_passes(today)
             if not other.facts.acting
         ),
         NAME_TAKEN,
@@ -43,9 +43,9 @@ def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) 
     )
     return desk.decide(
         ReadingPasses,
-        STREAM,
+        PASSES_STREAM,
         lambda passes: passes.issue(pass_sha256, name=name, until=until, today=today),
-        relies_on={STREAM: current_passes.version},
+        relies_on={PASSES_STREAM: current_passes.version},
     )
 
 
@@ -54,9 +54,9 @@ def issue(desk: Desk, *, name: PassName, until: LastDay, pass_sha256: PassHash) 
     "reading-pass-revocations",
     says="Thu hồi khóa đọc số liệu",
     may=(ADMIN,),
-    stream=STREAM,
+    stream=PASSES_STREAM,
     locks="Khóa đã thu hồi không dùng lại được; cần thì cấp khóa khác.",
 )
 def revoke(desk: Desk, *, pass_number: PassNumber) -> Receipt:
     """Revoke a pass; it opens nothing from the moment at which this is recorded."""
-    return desk.decide(ReadingPasses, STREAM, lambda passes: passes.revoke(pass_number))
+    return desk.decide(ReadingPasses, PASSES_STREAM, lambda passes: passes.revoke(pass_number))

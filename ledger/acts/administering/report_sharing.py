@@ -3,7 +3,7 @@
 from ledger.acts.act import Desk, act
 from ledger.acts.offering import Offering
 from ledger.acts.rights import ADMIN
-from ledger.aggregates.report_sharing import STREAM, ReportSharing
+from ledger.aggregates.report_sharing import SHARING_STREAM, ReportSharing
 from ledger.journal.journal import Receipt
 from ledger.kernel.terms import Document
 from ledger.ledger import Ledger
@@ -14,7 +14,7 @@ def shares_reports(ledger: Ledger, *, at_first: bool) -> bool:
 
     `at_first` is the default, used until an administrator has agreed or withdrawn.
     """
-    is_agreed = ReportSharing.folded(STREAM, ledger.journal.history(STREAM)).agreed
+    is_agreed = ReportSharing.folded(SHARING_STREAM, ledger.journal.history(SHARING_STREAM)).agreed
     return at_first if is_agreed is None else is_agreed
 
 
@@ -23,12 +23,12 @@ def shares_reports(ledger: Ledger, *, at_first: bool) -> bool:
     "report-sharing-agreements",
     says="Đồng ý gửi số liệu sang kho báo cáo chung",
     may=(ADMIN,),
-    stream=STREAM,
+    stream=SHARING_STREAM,
     offer=Offering(done_now=True),
 )
 def agree(desk: Desk, *, document: Document | None = None) -> Receipt:
     """Let the reporting tables of all seasons be copied; they hold no persons and no free text."""
-    return desk.decide(ReportSharing, STREAM, lambda sharing: sharing.agree(document))
+    return desk.decide(ReportSharing, SHARING_STREAM, lambda sharing: sharing.agree(document))
 
 
 @act(
@@ -36,9 +36,9 @@ def agree(desk: Desk, *, document: Document | None = None) -> Receipt:
     "report-sharing-withdrawals",
     says="Thôi gửi số liệu sang kho báo cáo chung",
     may=(ADMIN,),
-    stream=STREAM,
+    stream=SHARING_STREAM,
     offer=Offering(done_now=True),
 )
 def withdraw(desk: Desk, *, document: Document | None = None) -> Receipt:
     """Stop the copying, and have the rows removed from the shared reporting database."""
-    return desk.decide(ReportSharing, STREAM, lambda sharing: sharing.withdraw(document))
+    return desk.decide(ReportSharing, SHARING_STREAM, lambda sharing: sharing.withdraw(document))

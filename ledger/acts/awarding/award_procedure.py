@@ -1,26 +1,37 @@
-"""Acts on the way to an award: ballots, publication, standards, files (B.III.1.1, B.III.3).
+"""Commands on the way to an award: ballots, publication, standards, files (B.III.1.1, B.III.3).
 
-No step is required for the next one; what is missing or not met is shown with the proposal or the
-decision.
+A cluster of units, and later the council, vote on a unit. The nomination is made public, the law's
+standards are checked, and the council's secretariat (`STANDING_BODY`) receives the unit's dossier,
+the award file. No step is required for the next one; what is missing or not met is shown with the
+proposal or the decision.
+
+`@act` registers a command, with the roles that `may` submit it and when pages `offer` it. `desk` is
+the command's context. `level` is an award's code, and `under` the regulation's clause that a
+refusal cites.
 """
 
 from collections.abc import Sequence
 from datetime import date
-from typing import Annotated, Any
+from typing import Annotated, Any, NamedTuple
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
-from ledger.acts.awarding.awards import AWARD, OF_UNIT, must_be_award, rules_of_recorded
-from ledger.acts.faults import of_part
-from ledger.acts.lookups import held_meeting, registered_units
-from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.awarding.awards import (
+    AWARD_PATH,
+    AWARD_STREAM,
+    must_be_award,
+    rules_defining_award,
+)
+from ledger.acts.faults import with_path_prefix
+from ledger.acts.lookups import check_registered_units, held_meeting
 from ledger.acts.offering import AT_CONFERENCE, CONFERRING, IN_SESSION, Offering
+from ledger.acts.required_fields import NeededWhen, Paper, Reason
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.aggregates.award import (
     Award,
     AwardNominated,
+    DossierCheck,
     FoundStandards,
     Level,
-    Received,
     Voters,
     Votes,
 )
@@ -58,8 +69,8 @@ from ledger.rulebook.quorum import share_missed
 from ledger.rulebook.regulation import AwardLevel
 from ledger.rulebook.steps import asks_for_award_files
 
-STANDARD = clause_about("award.standards")
-DOSSIER = clause_about("award.file")
+STANDARDS_CLAUSE = clause_about("award.standards")
+AWARD_FILE_CLAUSE = clause_about("award.file")
 
 
 class CountedVotes(Value):
@@ -69,6 +80,15 @@ class CountedVotes(Value):
     in_favour: InFavour
     against: Against | None = 0
     blank: Blank | None = 0
+
+
+class _Attendance(NamedTuple):
+    """Who could vote. A number that the document does not give is None."""
+
+    members: int
+    present: int | None
+    in_writing: int | None
+    """The absent members who voted in writing."""
 
 
 Results = Annotated[
@@ -105,21 +125,23 @@ def record_ballot(  # noqa: PLR0913 — each is a field of the body
 
     If a session is named, the number of members must be that of its minutes.
     """
-    registered_units(desk, [r.unit for r in results], "results")
-    if meeting is None:
-        return _record_ballots(
-            desk, season, level, "COUNCIL", (members, present, in_writing), results, None, document
+    check_registered_units(desk, [result.unit for result in results], "results")
+    attendance = _Attendance(members, present, in_writing)
+    session = None
+    if meeting is not None:
+        session = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.COUNCIL)
+        desk.faults.check(
+            members == len(session.members),
+            f"Hội đồng có {len(session.members)} thành viên theo biên bản cuộc họp {meeting}",
+            under=STANDARDS_CLAUSE,
+            field="members",
         )
-    session = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.COUNCIL)
-    desk.faults.check(
-        members == len(session.members),
-        f"Hội đồng có {len(session.members)} thành viên theo biên bản cuộc họp {meeting}",
-        under=STANDARD,
-        field="members",
+    receipt = _record_ballots(
+        desk, season, level, "COUNCIL", attendance, results, session, document
     )
-    return _record_ballots(
-        desk, season, level, "COUNCIL", (members, present, in_writing), results, session, document
-    )
+    if session is None or session.held_on is None:
+        return receipt
+    return _with_early_session_warning(desk, receipt, season, results, session.held_on)
 
 
 @act(
@@ -143,7 +165,7 @@ def record_cluster_ballot(
     document: Paper = None,
 ) -> Receipt:
     """Record how a cluster's year-end conference voted, by the attendance in its minutes."""
-    del cluster
+    del cluster  # it is in the path, which sets the command's scope
     conference = held_meeting(desk, Meeting.stream_id(season, meeting), MeetingKind.YEAREND)
     for index, result in enumerate(results):
         desk.faults.check(
@@ -152,8 +174,10 @@ def record_cluster_ballot(
             under=clause_about("cluster.members"),
             path=("results", index),
         )
-    count = (len(conference.members), len(conference.present), in_writing)
-    return _record_ballots(desk, season, level, "CLUSTER", count, results, conference, document)
+    attendance = _Attendance(len(conference.members), len(conference.present), in_writing)
+    return _record_ballots(
+        desk, season, level, "CLUSTER", attendance, results, conference, document
+    )
 
 
 def _record_ballots(
@@ -161,32 +185,25 @@ def _record_ballots(
     season: str,
     level: Level,
     voters: Voters,
-    count: tuple[int, int | None, int | None],
+    attendance: _Attendance,
     results: Sequence[CountedVotes],
     meeting: Meeting | None,
     document: DocumentRef | None,
 ) -> Receipt:
-    """Record one ballot for each unit, all in one transaction.
-
-    `count` is (all members, members present, members who voted in writing).
-    """
+    """Record one ballot for each unit, all in one transaction, even if the quorum was missed."""
     must_be_award(desk, level)
-    desk.faults.once((r.unit for r in results), field="results")
+    desk.faults.check_unique((result.unit for result in results), field="results")
     if not results:
-        raise Refused("phải nêu đơn vị được bỏ phiếu", under=STANDARD, field="results")
-    members, present, _ = count
-    attendance_counts = [
-        index for index in (present, len(meeting.present) if meeting else None) if index is not None
-    ]
-    short_of = share_missed(
-        min(attendance_counts, default=members),
-        members,
+        raise Refused("phải nêu đơn vị được bỏ phiếu", under=STANDARDS_CLAUSE, field="results")
+    missed_quorum = share_missed(  # the required share if too few were present, else None
+        _fewest_present(attendance, meeting),
+        attendance.members,
         desk.scope.rules,
         council=voters == "COUNCIL",
     )
 
-    def on(index: int, result: CountedVotes) -> Act[Any]:
-        votes = Votes(*count, result.in_favour, result.against, result.blank)
+    def ballot_act(index: int, result: CountedVotes) -> Act[Any]:
+        votes = Votes(*attendance, result.in_favour, result.against, result.blank)
 
         def decision(award: Award) -> Event:
             return award.procedure.record_ballot(
@@ -196,48 +213,64 @@ def _record_ballots(
                 meeting=meeting.stream if meeting else None,
                 document=document,
                 rules=desk.scope.rules,
-                short_of=short_of,
+                short_of=missed_quorum,
             )
 
-        stream = AWARD.format(season=season, unit=result.unit)
-        return Act(Award, stream, of_part(decision, "results", index))
+        stream = AWARD_STREAM.format(season=season, unit=result.unit)
+        return Act(Award, stream, with_path_prefix(decision, "results", index))
 
     relies_on = {meeting.stream: meeting.version} if meeting else {}
-    receipt = desk.record(
-        [on(index, result) for index, result in enumerate(results)], relies_on=relies_on
+    return desk.record(
+        [ballot_act(index, result) for index, result in enumerate(results)], relies_on=relies_on
     )
-    if meeting is None or meeting.held_on is None or voters != "COUNCIL":
-        return receipt
-    streams = [AWARD.format(season=season, unit=result.unit) for result in results]
-    later = [
-        award.code(2)
+
+
+def _fewest_present(attendance: _Attendance, meeting: Meeting | None) -> int:
+    """Return the lower of the ballot's and the minutes' attendance; all members if both lack it."""
+    counts = [] if attendance.present is None else [attendance.present]
+    if meeting:
+        counts.append(len(meeting.present))
+    return min(counts, default=attendance.members)
+
+
+def _with_early_session_warning(
+    desk: Desk, receipt: Receipt, season: str, results: Sequence[CountedVotes], held_on: date
+) -> Receipt:
+    """Warn if the council's session was held before some of the units were nominated.
+
+    That is allowed, but the author may have named the wrong session.
+    """
+    streams = [AWARD_STREAM.format(season=season, unit=result.unit) for result in results]
+    late_nominees = [
+        Award.part(award.stream, "unit")
         for award in desk.states(Award, streams)
-        if _nominated_after(award, meeting.held_on)
+        if _nominated_after(award, held_on)
     ]
-    if not later:
+    if not late_nominees:
         return receipt
-    says = (
-        f"phiên họp ngày {viet_day(meeting.held_on)} diễn ra trước ngày suy tôn "
-        f"{', '.join(later)}; "
+    warning = (
+        f"phiên họp ngày {viet_day(held_on)} diễn ra trước ngày suy tôn "
+        f"{', '.join(late_nominees)}; "
         "hãy xem lại có đúng phiên họp không"
     )
-    return receipt._replace(notices=(*receipt.notices, says))
+    return receipt._replace(notices=(*receipt.notices, warning))
 
 
 def _nominated_after(award: Award, day: date) -> bool:
-    """Return whether a unit was first nominated after a day; the council may vote on it before."""
-    first = next((r for r in award.past if isinstance(r.facts, AwardNominated)), None)
-    return first is not None and first.on > day
+    """Return whether a unit's first nomination is dated after `day`."""
+    nominations = (event for event in award.past if isinstance(event.facts, AwardNominated))
+    first_nomination = next(nominations, None)
+    return first_nomination is not None and first_nomination.on > day
 
 
 @act(
     "award.publish",
-    OF_UNIT + "/publications",
+    AWARD_PATH + "/publications",
     says="Công khai đơn vị được đề nghị khen thưởng",
     records="award.published",
     about="award.standards",
     may=(COUNCIL, STANDING_BODY),
-    stream=AWARD,
+    stream=AWARD_STREAM,
 )
 def publish(
     desk: Desk,
@@ -266,12 +299,12 @@ def publish(
 
 @act(
     "award.find-standards",
-    OF_UNIT + "/standards",
+    AWARD_PATH + "/standards",
     says="Ghi kết quả thẩm định tiêu chuẩn theo luật",
     records="award.standards-found",
     about="award.standards",
     may=(COUNCIL, STANDING_BODY),
-    stream=AWARD,
+    stream=AWARD_STREAM,
 )
 def find_standards(
     desk: Desk,
@@ -284,7 +317,7 @@ def find_standards(
 ) -> Receipt:
     """Record which standards of the law a unit was found to meet for an award (B.III.1.1)."""
     for index, finding in enumerate(standards):
-        standard_in_words(desk, finding.standard, "standards", index, "standard")
+        check_standard_is_not_code(desk, finding.standard, "standards", index, "standard")
     must_be_award(desk, level)
     return desk.on(Award, season, unit).decide(
         lambda award: award.procedure.find_standards(
@@ -293,24 +326,24 @@ def find_standards(
     )
 
 
-def standard_in_words(desk: Desk, standard: str, *path: str | int) -> None:
+def check_standard_is_not_code(desk: Desk, standard: str, *path: str | int) -> None:
     """Add an error if `standard` looks like a code: it must cite the law in words."""
     desk.faults.check(
         not is_code(standard),
         f"không có tiêu chuẩn {standard}; ghi tiêu chuẩn như luật nêu, với tên văn bản và điều",
-        under=STANDARD,
+        under=STANDARDS_CLAUSE,
         path=path,
     )
 
 
 @act(
     "award.receive-file",
-    OF_UNIT + "/files",
+    AWARD_PATH + "/files",
     says="Nhận hồ sơ đề nghị khen thưởng",
     about="award.file",
     may=(STANDING_BODY,),
-    stream=AWARD,
-    offer=Offering(asked=asks_for_award_files),
+    stream=AWARD_STREAM,
+    offer=Offering(called_for=asks_for_award_files),
 )
 def receive_file(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -325,9 +358,11 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
     document: Document | None = None,
 ) -> Receipt:
     """Record an award file as received, checked against the current annual guidance (B.III.3)."""
-    guidance = asked_for(desk, season, items, "items")
+    guidance = check_against_guidance(desk, season, items, "items")
     must_be_award(desk, level)
-    assessment = Received(guidance.deadline, guidance.missing(items), guidance.issued or None)
+    assessment = DossierCheck(
+        guidance.deadline, guidance.missing_items(items), guidance.issued or None
+    )
     return desk.on(Award, season, unit).decide(
         lambda award: award.procedure.receive_file(
             level,
@@ -345,14 +380,14 @@ def receive_file(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "award.find-file-incomplete",
-    OF_UNIT + "/file-gaps",
+    AWARD_PATH + "/file-gaps",
     says="Ghi hồ sơ đề nghị khen thưởng chưa đủ",
     records="award.file-found-incomplete",
     about="award.file",
     may=(STANDING_BODY,),
-    stream=AWARD,
+    stream=AWARD_STREAM,
     then=("award.receive-file",),
-    offer=Offering(levels=Award.has_file, takes_back=True),
+    offer=Offering(levels=Award.has_file, accepts_earlier_rules=True),
 )
 def find_file_incomplete(
     desk: Desk,
@@ -365,8 +400,10 @@ def find_file_incomplete(
     reason: ReasonText | None = None,
 ) -> Receipt:
     """Record what an award file lacks, in words or by the codes of the annual guidance."""
-    asked_for(desk, season, [m if is_code(m) else None for m in missing], "missing")
-    rules = rules_of_recorded(desk, season, unit, level)
+    # An item given in words is not checked. None keeps its index, to which errors refer.
+    item_codes = [item if is_code(item) else None for item in missing]
+    check_against_guidance(desk, season, item_codes, "missing")
+    rules = rules_defining_award(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
         lambda award: award.find_file_incomplete(
             level, missing, reason=reason, document=document, rules=rules
@@ -374,11 +411,14 @@ def find_file_incomplete(
     )
 
 
-def asked_for(desk: Desk, season: str, papers: Sequence[str | None], *path: str | int) -> Guidance:
+def check_against_guidance(
+    desk: Desk, season: str, papers: Sequence[str | None], *path: str | int
+) -> Guidance:
     """Return the annual guidance, adding an error for each of `papers` that it does not list.
 
-    `papers` holds codes of the documents in an award file (B.III.3). Until the guidance lists
-    any documents, all are accepted.
+    The guidance is the season's instruction on what an award file must contain, and by when
+    (B.III.3). `papers` holds codes of such documents, and `path` is their field in the request.
+    Until the guidance lists any documents, all are accepted.
     """
     guidance = desk.ledger.state(Guidance, season)
     required_items = {item.code: item.name for item in guidance.items}
@@ -387,7 +427,7 @@ def asked_for(desk: Desk, season: str, papers: Sequence[str | None], *path: str 
         desk.faults.check(
             paper is None or not required_items or paper in required_items,
             f"không có giấy tờ {paper} trong hướng dẫn hằng năm; hướng dẫn có: {item_list}",
-            under=DOSSIER,
+            under=AWARD_FILE_CLAUSE,
             path=(*path, index),
         )
     return guidance
@@ -395,13 +435,13 @@ def asked_for(desk: Desk, season: str, papers: Sequence[str | None], *path: str 
 
 @act(
     "award.return-file",
-    OF_UNIT + "/file-returns",
+    AWARD_PATH + "/file-returns",
     says="Trả lại hồ sơ đề nghị khen thưởng",
     records="award.file-returned",
     about="award.file",
     may=(STANDING_BODY,),
-    stream=AWARD,
-    offer=Offering(levels=Award.has_file, takes_back=True),
+    stream=AWARD_STREAM,
+    offer=Offering(levels=Award.has_file, accepts_earlier_rules=True),
 )
 def return_file(
     desk: Desk,
@@ -413,7 +453,7 @@ def return_file(
     reason: Reason = None,
 ) -> Receipt:
     """Return an award file to the unit."""
-    rules = rules_of_recorded(desk, season, unit, level)
+    rules = rules_defining_award(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
         lambda award: award.return_file(level, reason=reason, document=document, rules=rules)
     )

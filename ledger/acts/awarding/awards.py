@@ -2,7 +2,8 @@
 
 Nominations, proposals and decisions are recorded even if they break the rules. Each event stores
 the eligibility verdict of its date. The command checks the version of every stream from which that
-verdict was computed (optimistic concurrency).
+verdict was computed (`relies_on`, optimistic concurrency). A "level" is an award's code, and a
+"slot" one of the awards that a quota allows. `desk.mandate` holds the command's author and date.
 """
 
 from collections.abc import Iterable, Sequence
@@ -11,14 +12,14 @@ from typing import Annotated
 
 from ledger.acts.act import Desk, act
 from ledger.acts.awarding.award_flags import (
+    eligibility_histories,
     flags_on_late_grants,
-    histories_about,
     step_verdict,
     verdict_now,
 )
-from ledger.acts.lookups import cluster_meeting, conflict, roster
-from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.lookups import cluster_meeting, conflict_of_interest, roster
 from ledger.acts.offering import AT_CONFERENCE, Offering
+from ledger.acts.required_fields import NeededWhen, Paper, Reason
 from ledger.acts.rights import (
     CITY,
     COUNCIL,
@@ -35,11 +36,11 @@ from ledger.aggregates.award import (
     Level,
 )
 from ledger.aggregates.award.terms import (
-    AmendedAfter,
+    AmendingComplaint,
     Authority,
     AwardOutcome,
     CancelledFor,
-    MovedWhat,
+    CauseOfReview,
     Outcome,
     ProposedBy,
     body_name,
@@ -65,11 +66,11 @@ from ledger.kernel.terms import (
 from ledger.kernel.topics import clause_about
 from ledger.projections.versions import carried_from
 from ledger.questions.disagreements.moved_places import lost_places
-from ledger.questions.owed.on_awards import overruled_by
+from ledger.questions.owed.on_awards import decision_overruled_by
 from ledger.rulebook.regulation import AwardLevel, NominatedLevel, Regulation
 
-AWARD = Award.stream_template
-OF_UNIT = "seasons/{season}/units/{unit}/award"
+AWARD_STREAM = Award.stream_template
+AWARD_PATH = "seasons/{season}/units/{unit}/award"
 
 DecidingAuthority = Annotated[
     Authority,
@@ -112,14 +113,14 @@ def must_be_awards(desk: Desk, field: str, levels: Iterable[Level]) -> None:
     faults.refuse()
 
 
-def rules_of_recorded(desk: Desk, season: str, unit: str, level: Level) -> Regulation:
+def rules_defining_award(desk: Desk, season: str, unit: str, level: Level) -> Regulation:
     """Return the regulation to apply when undoing or reviewing an earlier event about an award.
 
     This is the current regulation if it defines `level`, or else the one under which the unit's
     latest event for that level was recorded. Raises Refused if there is no such event either.
     """
     if level not in desk.scope.rules.rank:
-        award = desk.state(Award, AWARD.format(season=season, unit=unit))
+        award = desk.state(Award, AWARD_STREAM.format(season=season, unit=unit))
         for recorded in reversed(award.past):
             if recorded.facts.level == level:
                 return desk.ledger.regulations.by_id(recorded.regulation)
@@ -129,12 +130,12 @@ def rules_of_recorded(desk: Desk, season: str, unit: str, level: Level) -> Regul
 
 @act(
     "award.nominate",
-    OF_UNIT + "/nominations",
+    AWARD_PATH + "/nominations",
     says="Suy tôn",
     records="award.nominated",
     about="meeting.yearend",
     may=(HEAD, DELEGATED),
-    stream=AWARD,
+    stream=AWARD_STREAM,
     offer=Offering(levels=Award.is_open, meetings=AT_CONFERENCE),
 )
 def nominate(
@@ -163,66 +164,74 @@ def nominate(
         under=clause_about("cluster.members"),
         field="unit",
     )
-    verdict, *_, relies_on = step_verdict(desk, season, unit, level, nominates=True)
+    verdicts = step_verdict(desk, season, unit, level, nominates=True)
+    conference_version = {conference.stream: conference.version} if conference else {}
     return desk.on(Award, season, unit).decide(
         lambda award: award.nominate(
             level,
             meeting=conference.stream if conference else None,
             quorate=conference is None or conference.quorate,
-            verdict=verdict,
+            verdict=verdicts.then,
             document=document,
-            conflict=conflict(desk, unit),
+            conflict=conflict_of_interest(desk, unit),
             by_meeting=desk.by_meeting,
             after_meeting=bool(conference and _is_made_after(desk, conference, season, level)),
             rules=desk.scope.rules,
         ),
-        relies_on={conference.stream: conference.version, **relies_on} if conference else relies_on,
+        relies_on=conference_version | verdicts.relies_on,
     )
 
 
 def _is_made_after(desk: Desk, meeting: Meeting, season: str, level: Level) -> bool:
-    """Return whether a nomination was made after its conference, and not merely entered late.
-
-    If the author gave no date, that is known only if it replaces one of the conference's
-    nominations for the same award: one that has ended or has lost its award slot.
-    """
-    if desk.by_meeting or not _is_after(meeting, desk.mandate.on):
+    """Return whether a nomination was made after its conference, and not merely entered late."""
+    is_from_minutes = desk.by_meeting
+    if is_from_minutes or not _is_after(meeting, desk.mandate.on):
         return False
-    if desk.mandate.dated:
+    is_date_stated = desk.mandate.dated
+    if is_date_stated:
         return True
+    # A default date proves nothing. But a replacement for a nominee must have come later.
+    return _has_nominee_dropped_out(desk, meeting, season, level)
+
+
+def _has_nominee_dropped_out(desk: Desk, meeting: Meeting, season: str, level: Level) -> bool:
+    """Return whether one of a conference's nominations for an award has ended or lost its slot."""
     reckoning = desk.ledger.reckoning()
     streams = [Award.stream_id(season, unit) for unit in meeting.members]
     awards = (Award.folded(stream, past) for stream, past in reckoning.histories(streams).items())
     nominees = {
-        award.code(2): award
+        Award.part(award.stream, "unit"): award
         for award in awards
-        for event in award.past
-        if type(facts := event.facts) is AwardNominated
-        and (facts.meeting, facts.level) == (meeting.stream, level)
+        if _was_nominated_at(award, meeting, level)
     }
-    if any(
-        not award.is_nominated(level) or award.status(level) in {"REFUSED", "CANCELLED"}
-        for award in nominees.values()
-    ):
-        return True
-    lost_slots = lost_places(reckoning, season, meeting.cluster or "") if nominees else ()
+    if not nominees:
+        return False
+    for award in nominees.values():
+        if not award.is_nominated(level) or award.status(level) in {"REFUSED", "CANCELLED"}:
+            return True
+    lost_slots = lost_places(reckoning, season, meeting.cluster or "")
     return any(slot.level == level and slot.unit in nominees for slot in lost_slots)
+
+
+def _was_nominated_at(award: Award, meeting: Meeting, level: Level) -> bool:
+    nominations = (event.facts for event in award.past if type(event.facts) is AwardNominated)
+    return any((facts.meeting, facts.level) == (meeting.stream, level) for facts in nominations)
 
 
 def _is_after(meeting: Meeting, day: date) -> bool:
     """Return whether a day is later than a meeting, and is not the day of its minutes."""
-    holdings = (r for r in meeting.past if type(r.facts) is MeetingHeld)
-    return all(day > r.facts.held_on and day != r.on for r in holdings)
+    minutes = (event for event in meeting.past if type(event.facts) is MeetingHeld)
+    return all(day > event.facts.held_on and day != event.on for event in minutes)
 
 
 @act(
     "award.propose",
-    OF_UNIT + "/proposals",
+    AWARD_PATH + "/proposals",
     says="Đề nghị khen thưởng",
     records="award.proposed",
     about="award.propose",
     may=(COUNCIL, DISTRICT, FOR_PROPOSER),
-    stream=AWARD,
+    stream=AWARD_STREAM,
     then=("award.decide",),
     offer=Offering(levels=Award.is_open),
 )
@@ -240,18 +249,18 @@ def propose(
     The council's secretariat may enter the proposal on behalf of either.
     """
     must_be_award(desk, level)
-    verdict, *_, relies_on = step_verdict(desk, season, unit, level)
+    verdicts = step_verdict(desk, season, unit, level)
     return desk.on(Award, season, unit).decide(
         lambda award: award.propose(
             level,
             proposer(desk),
             submitted_by=submitter(desk),
             document=document,
-            verdict=verdict,
+            verdict=verdicts.then,
             reason=reason,
             rules=desk.scope.rules,
         ),
-        relies_on=relies_on,
+        relies_on=verdicts.relies_on,
     )
 
 
@@ -260,9 +269,9 @@ def proposer(desk: Desk) -> CouncilOrDistrict:
 
     A proposal entered by the secretariat counts as that of the organisation it acts for.
     """
-    stead = desk.mandate.on_behalf_of or desk.scope.council
-    of_district = desk.mandate.by.role is Role.DISTRICT or stead != desk.scope.council
-    return "DISTRICT" if of_district else "COUNCIL"
+    represented_body = desk.mandate.on_behalf_of or desk.scope.council
+    is_district = desk.mandate.by.role is Role.DISTRICT or represented_body != desk.scope.council
+    return "DISTRICT" if is_district else "COUNCIL"
 
 
 def submitter(desk: Desk) -> str | None:
@@ -273,18 +282,25 @@ def submitter(desk: Desk) -> str | None:
     )
 
 
+def _has_proposal_to_return(award: Award, _body: str, role: str, _rules: Regulation) -> bool:
+    """Return whether somebody other than `role` has proposed an award that is still open."""
+    return any(
+        proposed_by != role and award.is_open(level) for proposed_by, level in award.proposals
+    )
+
+
 @act(
     "award.return-proposal",
-    OF_UNIT + "/proposal-returns",
+    AWARD_PATH + "/proposal-returns",
     says="Trả lại đề nghị khen thưởng",
     records="award.proposal-returned",
     about="award.propose",
     may=AUTHORITY_RIGHTS,
-    stream=AWARD,
+    stream=AWARD_STREAM,
     offer=Offering(
         levels=Award.is_returnable,
-        takes_back=True,
-        left_to=lambda a, _, role, __: any(by != role and a.is_open(of) for by, of in a.proposals),
+        accepts_earlier_rules=True,
+        author_test=_has_proposal_to_return,
     ),
 )
 def return_proposal(
@@ -298,8 +314,8 @@ def return_proposal(
     reason: Reason = None,
 ) -> Receipt:
     """Send an award proposal back to its proposer. Only a higher authority may do so."""
-    rules = rules_of_recorded(desk, season, unit, level)
-    authority = _authority(desk, None, level, rules)
+    rules = rules_defining_award(desk, season, unit, level)
+    authority = _acting_authority(desk, named_authority=None, level=level, rules=rules)
     if authority == proposed_by:
         raise NotAllowed(
             both(
@@ -317,12 +333,12 @@ def return_proposal(
 
 @act(
     "award.decide",
-    OF_UNIT + "/decisions",
+    AWARD_PATH + "/decisions",
     says="Quyết định khen thưởng",
     records="award.decided",
     about="award.decide",
     may=AUTHORITY_RIGHTS,
-    stream=AWARD,
+    stream=AWARD_STREAM,
     locks=(
         "Khen thưởng đã quyết định thì chỉ thôi được bằng quyết định hủy của cấp có thẩm quyền."
     ),
@@ -344,7 +360,7 @@ def decide(
     Only the authority responsible for an award can grant it; a lower one may refuse or defer it.
     """
     must_be_award(desk, level)
-    acting_authority = decider(desk, outcome, level, authority)
+    acting_authority = deciding_authority(desk, outcome, level, authority)
     verdicts = step_verdict(desk, season, unit, level)
     deciding = Act(
         Award,
@@ -363,7 +379,7 @@ def decide(
     return desk.record([deciding, *flags], relies_on=verdicts.relies_on)
 
 
-def decider(
+def deciding_authority(
     desk: Desk, outcome: Outcome, level: Level, named_authority: Authority | None = None
 ) -> Authority:
     """Return the authority to which an award decision is attributed.
@@ -372,7 +388,7 @@ def decider(
     and only another authority can grant this award.
     """
     rules = desk.scope.rules
-    authority = _authority(desk, named_authority, level, rules)
+    authority = _acting_authority(desk, named_authority, level, rules)
     if outcome == "GRANTED" and authority != rules.grantor(level):
         raise NotAllowed(
             both(
@@ -380,7 +396,7 @@ def decider(
                 f"không do {body_name(authority, rules)}",
                 f"{level} is granted by {rules.grantor(level)}, not by {authority}.",
             ),
-            under=clause_about("award.propose"),
+            under=clause_about("award.decide"),
         )
     return authority
 
@@ -392,20 +408,20 @@ def _has_granted(award: Award, _body: str, role: str, _rules: Regulation) -> boo
     qualify, because a clerk names the granting authority in the request.
     """
     grantors = {
-        decision.authority for level, decision in award.decisions.items() if award.granted(level)
+        decision.authority for level, decision in award.decisions.items() if award.is_granted(level)
     }
     return role not in _GRANTORS or role in grantors
 
 
 @act(
     "award.cancel",
-    OF_UNIT + "/cancellations",
+    AWARD_PATH + "/cancellations",
     says="Hủy quyết định khen thưởng",
     records="award.cancelled",
     about="award.standards",
     may=AUTHORITY_RIGHTS,
-    stream=AWARD,
-    offer=Offering(left_to=_has_granted, levels=Award.granted, takes_back=True),
+    stream=AWARD_STREAM,
+    offer=Offering(author_test=_has_granted, levels=Award.is_granted, accepts_earlier_rules=True),
 )
 def cancel(
     desk: Desk,
@@ -419,8 +435,8 @@ def cancel(
     reason: Reason = None,
 ) -> Receipt:
     """Cancel a granted award. Only the authority that granted it may do so."""
-    rules = rules_of_recorded(desk, season, unit, level)
-    acting_authority = _authority(desk, authority, level, rules)
+    rules = rules_defining_award(desk, season, unit, level)
+    acting_authority = _acting_authority(desk, authority, level, rules)
     return desk.on(Award, season, unit).decide(
         lambda award: award.cancel(
             level, ground, authority=acting_authority, document=document, reason=reason, rules=rules
@@ -428,26 +444,15 @@ def cancel(
     )
 
 
-def _authority(
+def _acting_authority(
     desk: Desk, named_authority: Authority | None, level: Level, rules: Regulation
 ) -> Authority:
     """Return the authority (city, district or Prime Minister) for which the author is acting.
 
-    This is the author's own, or the one on whose behalf the secretariat enters the command; any
-    organisation other than the city or the district stands for the Prime Minister. Failing both, it
-    is `named_authority`, or else the authority that grants `level`. Raises NotAllowed if
-    `named_authority` conflicts with the author's authority.
+    If the author has none of their own, it is `named_authority`, or else the authority that grants
+    `level`. Raises NotAllowed if `named_authority` conflicts with the author's own.
     """
-    authority_by_role: dict[Role, Authority] = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
-    role = desk.mandate.by.role
-    own_authority = authority_by_role.get(role)
-    if own_authority is None and (stead := desk.mandate.on_behalf_of):
-        kind = desk.ledger.state(Body, stead).kind
-        of_kind: dict[BodyKind | None, Authority] = {
-            BodyKind.CITY: "CITY",
-            BodyKind.DISTRICT: "DISTRICT",
-        }
-        own_authority = of_kind.get(kind, "PRIME_MINISTER")
+    own_authority = _own_authority(desk)
     authority = named_authority or own_authority or rules.grantor(level)
     if own_authority is not None and authority != own_authority:
         raise NotAllowed(
@@ -456,20 +461,36 @@ def _authority(
                 f"không do {body_name(own_authority, rules)} đưa ra",
                 f"{own_authority} cannot make a decision of {authority}.",
             ),
-            under=clause_about("award.propose"),
+            under=clause_about("award.decide"),
         )
     return authority
 
 
+def _own_authority(desk: Desk) -> Authority | None:
+    """Return the authority that the author is, or on whose behalf they enter the command."""
+    authority_by_role: dict[Role, Authority] = {Role.CITY: "CITY", Role.DISTRICT: "DISTRICT"}
+    if authority := authority_by_role.get(desk.mandate.by.role):
+        return authority
+    if not desk.mandate.on_behalf_of:
+        return None
+    represented_body = desk.ledger.state(Body, desk.mandate.on_behalf_of)
+    authority_by_kind: dict[BodyKind | None, Authority] = {
+        BodyKind.CITY: "CITY",
+        BodyKind.DISTRICT: "DISTRICT",
+    }
+    # Any other organisation stands for the Prime Minister.
+    return authority_by_kind.get(represented_body.kind, "PRIME_MINISTER")
+
+
 @act(
     "award.flag-review",
-    OF_UNIT + "/review-flags",
+    AWARD_PATH + "/review-flags",
     says="Đánh dấu xem xét lại khen thưởng",
     records="award.review-flagged",
     about="award.decide",
     may=(STANDING_BODY,),
-    stream=AWARD,
-    offer=Offering(levels=Award.granted),
+    stream=AWARD_STREAM,
+    offer=Offering(levels=Award.is_granted),
 )
 def flag_review(
     desk: Desk,
@@ -478,30 +499,27 @@ def flag_review(
     *,
     level: AwardLevel,
     because_of: BecauseOf,
-    cause: MovedWhat,
+    cause: CauseOfReview,
 ) -> Receipt:
     """Flag a granted award for review because of a later event; the award stays granted.
 
     `because_of` is that event's position. It must concern the unit and come after the grant.
     """
     must_be_award(desk, level)
-    sort_positions = {}
-    for stream, history in histories_about(desk, season, unit).items():
-        if not PartyRating.owns(stream) or any(unit in event.facts.concerns() for event in history):
-            for event in history:
-                sort_positions[event.position] = (
-                    event.stands_at if carried_from(event) else event.position
-                )
+    sort_positions = _sort_positions_of_unit_events(desk, season, unit)
     verdict, relies_on = verdict_now(desk, season, unit, level)
 
+    def is_cause_before_grant(award: Award) -> bool:
+        award_sort_positions = {event.position: event.stands_at for event in award.past}
+        grant_sorts_at = award_sort_positions[award.decisions[level].position]
+        cause_sorts_at = sort_positions.get(because_of, 0)  # 0 refuses an unrelated event too
+        return cause_sorts_at < grant_sorts_at
+
     def decision(award: Award) -> AwardReviewFlagged:
-        places = {r.position: r.stands_at for r in award.past}
-        if award.granted(level) and (
-            sort_positions.get(because_of, 0) < places[award.decisions[level].position]
-        ):
+        if award.is_granted(level) and is_cause_before_grant(award):
             raise Refused(
                 f"sự kiện số {because_of} không phải là sự kiện về đơn vị sau quyết định tặng",
-                under=clause_about("award.propose"),
+                under=clause_about("award.decide"),
                 field="because_of",
             )
         return award.flag_review(
@@ -511,18 +529,36 @@ def flag_review(
     return desk.on(Award, season, unit).decide(decision, relies_on=relies_on)
 
 
+def _sort_positions_of_unit_events(desk: Desk, season: str, unit: str) -> dict[int, int]:
+    """Map the position of each event that affects a unit's eligibility to where it sorts.
+
+    A replayed copy of an event sorts where the original did (`stands_at`): it is nothing new.
+    """
+    sort_positions = {}
+    for stream, history in eligibility_histories(desk, season, unit).items():
+        is_rating_of_others = PartyRating.owns(stream) and not any(
+            unit in event.facts.concerns() for event in history
+        )
+        if is_rating_of_others:
+            continue
+        for event in history:
+            is_replayed_copy = carried_from(event)
+            sort_positions[event.position] = event.stands_at if is_replayed_copy else event.position
+    return sort_positions
+
+
 _GRANTORS = (Role.CITY, Role.DISTRICT)
 
 
 @act(
     "award.close-review",
-    OF_UNIT + "/review-closings",
+    AWARD_PATH + "/review-closings",
     says="Kết thúc xem xét lại khen thưởng",
     records="award.review-closed",
     about="award.decide",
     may=(COUNCIL, STANDING_BODY, CITY, DISTRICT),
-    stream=AWARD,
-    offer=Offering(levels=Award.is_flagged, as_debtors=_GRANTORS, takes_back=True),
+    stream=AWARD_STREAM,
+    offer=Offering(levels=Award.is_flagged, only_for_duty_of=_GRANTORS, accepts_earlier_rules=True),
 )
 def close_review(
     desk: Desk,
@@ -532,7 +568,7 @@ def close_review(
     level: AwardLevel,
     reason: Reason = None,
     document: Document | None = None,
-    complaint: AmendedAfter | None = None,
+    complaint: AmendingComplaint | None = None,
 ) -> Receipt:
     """Record that an award was reviewed and is upheld; a later change requires a new review.
 
@@ -541,27 +577,15 @@ def close_review(
     amends the grant, which is the only case open to the granting authority. A complaint whose
     ruling cancels the grant cannot be closed this way.
     """
-    rules, role = rules_of_recorded(desk, season, unit, level), desk.mandate.by.role
+    rules = rules_defining_award(desk, season, unit, level)
     award = desk.ledger.state(Award, season, unit)
     read_versions: dict[str, int] = {}
     lost_slots = lost_places(desk.ledger.reckoning(), season, desk.scope.cluster or "")
-    is_lost = any((slot.unit, slot.level) == (unit, level) for slot in lost_slots)
-    if complaint or role in _GRANTORS or not (is_lost or award.is_flagged(level)):
-        complaints = desk.ledger.states(Complaint, season)
-        upheld = filter(None, (overruled_by(case, award) for case in complaints.values()))
-        rulings = [u for u in upheld if u.level == level and complaint in {None, u.complaint}]
-        if role in _GRANTORS and not (rulings and role == award.decisions[level].authority):
-            raise NotAllowed("cấp đã tặng chỉ ghi việc sửa đổi quyết định của mình sau khiếu nại")
-        if amending_complaint := next(
-            (ruling.complaint for ruling in rulings if ruling.may_stay), None
-        ):
-            complaint = amending_complaint
-            read_versions = {
-                state.stream: state.version for state in (award, complaints[amending_complaint])
-            }
-        elif rulings or complaint:
-            says = "chỉ giữ được khen thưởng khi khiếu nại được giải quyết theo hướng sửa đổi"
-            desk.faults.add(Refused(says, field="complaint"))
+    has_lost_slot = any((slot.unit, slot.level) == (unit, level) for slot in lost_slots)
+    is_grantor = desk.mandate.by.role in _GRANTORS
+    has_ordinary_review = has_lost_slot or award.is_flagged(level)
+    if complaint or is_grantor or not has_ordinary_review:
+        complaint, read_versions = _complaint_to_close(desk, season, award, level, complaint)
     return desk.on(Award, season, unit).decide(
         lambda award: award.close_review(
             level,
@@ -569,7 +593,37 @@ def close_review(
             document=document,
             rules=rules,
             complaint=complaint,
-            is_lost=is_lost,
+            is_lost=has_lost_slot,
         ),
         relies_on=read_versions,
     )
+
+
+def _complaint_to_close(
+    desk: Desk, season: str, award: Award, level: Level, named_complaint: str | None
+) -> tuple[str | None, dict[str, int]]:
+    """Return the complaint whose ruling amends a grant, and the versions of the streams read.
+
+    If there is none, return `named_complaint`; it is an error if that is set, or if another kind of
+    ruling is pending. Raises NotAllowed for the city or the district, unless a ruling went against
+    its own decision.
+    """
+    complaints = desk.ledger.states(Complaint, season)
+    pending_rulings = filter(
+        None, (decision_overruled_by(complaint, award) for complaint in complaints.values())
+    )
+    rulings = [
+        ruling
+        for ruling in pending_rulings
+        if ruling.level == level and named_complaint in {None, ruling.complaint}
+    ]
+    role = desk.mandate.by.role
+    if role in _GRANTORS and not (rulings and role == award.decisions[level].authority):
+        raise NotAllowed("cấp đã tặng chỉ ghi việc sửa đổi quyết định của mình sau khiếu nại")
+    # `may_stay`: the ruling amends a grant rather than cancelling it.
+    if code := next((ruling.complaint for ruling in rulings if ruling.may_stay), None):
+        return code, {state.stream: state.version for state in (award, complaints[code])}
+    if rulings or named_complaint:
+        says = "chỉ giữ được khen thưởng khi khiếu nại được giải quyết theo hướng sửa đổi"
+        desk.faults.add(Refused(says, field="complaint"))
+    return named_complaint, {}

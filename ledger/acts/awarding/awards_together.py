@@ -1,7 +1,8 @@
 """Bulk commands that record one document's effect on the awards of several units, atomically.
 
 Each "line" of the request names a unit and an award level, and is handled like the
-single-award command in `awards.py` or `award_procedure.py`.
+single-award command in `awards.py` or `award_procedure.py`. A "file" is the dossier submitted for
+an award. A verdict says whether the rules allow an award; `then` is that on the command's date.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -12,27 +13,27 @@ from pydantic import Field
 from ledger.acts.act import Desk, act
 from ledger.acts.awarding.award_flags import StepVerdict, flags_on_late_grants, step_verdict
 from ledger.acts.awarding.award_procedure import (
-    DOSSIER,
+    AWARD_FILE_CLAUSE,
     PublishedFrom,
     PublishedTo,
-    asked_for,
-    standard_in_words,
+    check_against_guidance,
+    check_standard_is_not_code,
 )
 from ledger.acts.awarding.awards import (
     AUTHORITY_RIGHTS,
-    AWARD,
+    AWARD_STREAM,
     FOR_PROPOSER,
-    decider,
+    deciding_authority,
     must_be_awards,
     proposer,
     submitter,
 )
-from ledger.acts.lookups import of_cluster
-from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.lookups import CLUSTER_PATH, check_cluster_members
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import NeededWhen, Paper
 from ledger.acts.rights import COUNCIL, DISTRICT, STANDING_BODY
 from ledger.acts.scoring.support import units_by_cluster
-from ledger.aggregates.award import Award, Level, Received
+from ledger.aggregates.award import Award, DossierCheck, Level
 from ledger.aggregates.award.procedure_events import StandardFound
 from ledger.aggregates.award.terms import AwardOutcome, FileItems, People, Place, Women
 from ledger.journal.journal import Act, Receipt
@@ -44,8 +45,7 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Text, Value
 from ledger.rulebook.regulation import AwardLevel
 
-OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
-MOST = Field(min_length=1, max_length=2_000)
+LINE_LIMITS = Field(min_length=1, max_length=2_000)
 
 
 class UnitAward(Value):
@@ -87,7 +87,7 @@ class DecisionOnUnit(UnitAward):
 
 @act(
     "cluster.receive-files",
-    OF_CLUSTER + "/award-files",
+    CLUSTER_PATH + "/award-files",
     says="Nhận hồ sơ khen thưởng của nhiều đơn vị",
     records="award.file-received",
     about="award.file",
@@ -101,26 +101,26 @@ def receive_files(
     cluster: ClusterCode,
     *,
     lines: Annotated[
-        tuple[FileOfUnit, ...], Called("Hồ sơ", "Hồ sơ của từng đơn vị, từng mức."), MOST
+        tuple[FileOfUnit, ...], Called("Hồ sơ", "Hồ sơ của từng đơn vị, từng mức."), LINE_LIMITS
     ],
     received_on: ReceivedOn | None = None,
     document: Document | None = None,
 ) -> Receipt:
     """Record the files of several units, each checked against the annual guidance (B.III.3)."""
     del cluster  # it is the scope
-    of_cluster(desk, [line.unit for line in lines], "lines")
+    check_cluster_members(desk, [line.unit for line in lines], "lines")
     must_be_awards(desk, "lines", (line.level for line in lines))
-    guidance = asked_for(desk, season, (), "lines")
+    guidance = check_against_guidance(desk, season, (), "lines")
     for index, line in enumerate(lines):
-        asked_for(desk, season, line.items, "lines", index, "items")
+        check_against_guidance(desk, season, line.items, "lines", index, "items")
 
     def receiving(award: Award, line: FileOfUnit) -> Event:
         return award.procedure.receive_file(
             line.level,
             received_on=received_on or desk.mandate.on,
             items=line.items,
-            measured=Received(
-                guidance.deadline, guidance.missing(line.items), guidance.issued or None
+            measured=DossierCheck(
+                guidance.deadline, guidance.missing_items(line.items), guidance.issued or None
             ),
             women=line.women,
             people=line.people,
@@ -129,20 +129,20 @@ def receive_files(
         )
 
     return _record_lines(
-        desk, season, lines, receiving, {guidance.stream: guidance.version}, DOSSIER
+        desk, season, lines, receiving, {guidance.stream: guidance.version}, AWARD_FILE_CLAUSE
     )
 
 
 @act(
     "cluster.find-standards",
-    OF_CLUSTER + "/award-standards",
+    CLUSTER_PATH + "/award-standards",
     says="Ghi kết quả thẩm định tiêu chuẩn của nhiều đơn vị",
     records="award.standards-found",
     about="award.standards",
     may=(COUNCIL, STANDING_BODY),
     then=("cluster.publish-awards",),
     offer=Offering(
-        asked=lambda rules: any("STANDARDS" in a.before for a in rules.awards), shared=True
+        called_for=lambda rules: any("STANDARDS" in a.before for a in rules.awards), shared=True
     ),
 )
 def find_standards(
@@ -162,16 +162,16 @@ def find_standards(
     lines: Annotated[
         tuple[StandardsOfUnit, ...],
         Called("Đơn vị", "Từng đơn vị, từng mức đã thẩm định."),
-        MOST,
+        LINE_LIMITS,
     ],
     document: Paper = None,
 ) -> Receipt:
     """Record which standards of the law several units meet (B.III.1.1)."""
     del cluster  # it is the scope
-    of_cluster(desk, [line.unit for line in lines], "lines")
+    check_cluster_members(desk, [line.unit for line in lines], "lines")
     must_be_awards(desk, "lines", (line.level for line in lines))
     for index, standard in enumerate(standards):
-        standard_in_words(desk, standard, "standards", index)
+        check_standard_is_not_code(desk, standard, "standards", index)
 
     def finding(award: Award, line: StandardsOfUnit) -> Event:
         findings = [
@@ -187,14 +187,14 @@ def find_standards(
 
 @act(
     "cluster.publish-awards",
-    OF_CLUSTER + "/award-publications",
+    CLUSTER_PATH + "/award-publications",
     says="Công khai nhiều đơn vị được đề nghị khen thưởng",
     records="award.published",
     about="award.standards",
     may=(COUNCIL, STANDING_BODY),
     then=("award.propose-all",),
     offer=Offering(
-        asked=lambda rules: any("PUBLISHED" in a.before for a in rules.awards), shared=True
+        called_for=lambda rules: any("PUBLISHED" in a.before for a in rules.awards), shared=True
     ),
 )
 def publish_awards(
@@ -203,7 +203,9 @@ def publish_awards(
     cluster: ClusterCode,
     *,
     lines: Annotated[
-        tuple[UnitAward, ...], Called("Đơn vị", "Từng đơn vị, từng mức được công khai."), MOST
+        tuple[UnitAward, ...],
+        Called("Đơn vị", "Từng đơn vị, từng mức được công khai."),
+        LINE_LIMITS,
     ],
     first_day: PublishedFrom,
     last_day: PublishedTo,
@@ -212,7 +214,7 @@ def publish_awards(
 ) -> Receipt:
     """Record that several nominated units were made public, from a first to a last day."""
     del cluster  # it is the scope
-    of_cluster(desk, [line.unit for line in lines], "lines")
+    check_cluster_members(desk, [line.unit for line in lines], "lines")
     must_be_awards(desk, "lines", (line.level for line in lines))
 
     def publishing(award: Award, line: UnitAward) -> Event:
@@ -236,14 +238,16 @@ def publish_awards(
     about="award.propose",
     may=(COUNCIL, DISTRICT, FOR_PROPOSER),
     then=("award.decide-all",),
-    offer=Offering(asked=lambda rules: rules.awards, shared=True),
+    offer=Offering(called_for=lambda rules: rules.awards, shared=True),
 )
 def propose_all(
     desk: Desk,
     season: SeasonCode,
     *,
     lines: Annotated[
-        tuple[ProposalOfUnit, ...], Called("Đề nghị", "Từng đơn vị, từng mức được đề nghị."), MOST
+        tuple[ProposalOfUnit, ...],
+        Called("Đề nghị", "Từng đơn vị, từng mức được đề nghị."),
+        LINE_LIMITS,
     ],
     document: Paper = None,
 ) -> Receipt:
@@ -277,7 +281,9 @@ def propose_all(
     locks=(
         "Khen thưởng đã quyết định thì chỉ thôi được bằng quyết định hủy của cấp có thẩm quyền."
     ),
-    offer=Offering(asked=lambda rules: rules.awards, shared=True, creates=("award.decided.v1",)),
+    offer=Offering(
+        called_for=lambda rules: rules.awards, shared=True, creates=("award.decided.v1",)
+    ),
 )
 def decide_all(
     desk: Desk,
@@ -286,7 +292,7 @@ def decide_all(
     lines: Annotated[
         tuple[DecisionOnUnit, ...],
         Called("Quyết định", "Từng đơn vị, từng mức đã được quyết định."),
-        MOST,
+        LINE_LIMITS,
     ],
     document: Paper = None,
 ) -> Receipt:
@@ -296,7 +302,7 @@ def decide_all(
     """
     _require_council_units(desk, lines)
     must_be_awards(desk, "lines", (line.level for line in lines))
-    authorities = {line: decider(desk, line.outcome, line.level) for line in lines}
+    authorities = {line: deciding_authority(desk, line.outcome, line.level) for line in lines}
     verdicts, relies_on = _verdicts(desk, season, lines)
 
     def deciding(award: Award, line: DecisionOnUnit) -> Event:
@@ -314,7 +320,7 @@ def decide_all(
 
 
 def _require_council_units(desk: Desk, lines: Sequence[UnitAward]) -> None:
-    """Refuse units that were in no cluster of the season's council."""
+    """Add an error for each line whose unit was in no cluster of the season's council."""
     council_units = {unit for units in units_by_cluster(desk).values() for unit in units}
     for index, line in enumerate(lines):
         desk.faults.check(
@@ -331,9 +337,8 @@ def _verdicts(
     """Return the verdict on each award, and the versions of the streams that they rest on."""
     verdicts, relies_on = {}, dict[str, int]()
     for line in lines:
-        verdicts[line.unit, line.level] = verdict = step_verdict(
-            desk, season, line.unit, line.level
-        )
+        verdict = step_verdict(desk, season, line.unit, line.level)
+        verdicts[line.unit, line.level] = verdict
         relies_on = verdict.relies_on | relies_on  # the version read first is the one relied on
     return verdicts, relies_on
 
@@ -347,15 +352,15 @@ def _record_lines[L: UnitAward](
     clause: str | None = None,
     verdicts: Mapping[tuple[str, Level], StepVerdict] | None = None,
 ) -> Receipt:
-    """Record one decision for each line; a unit's lines are decided together."""
-    desk.faults.once(
+    """Record an event for each line, plus the review flags that `verdicts` call for."""
+    desk.faults.check_unique(
         ((line.unit, line.level) for line in lines),
         "một mức khen thưởng của một đơn vị ghi hai lần",
         under=clause,
         field="lines",
     )
 
-    def on(unit: str) -> Act[Any]:
+    def unit_act(unit: str) -> Act[Any]:
         def decision(award: Award) -> Sequence[Event]:
             faults, events = Faults(), []
             for index, line in enumerate(lines):
@@ -365,10 +370,10 @@ def _record_lines[L: UnitAward](
             faults.refuse()
             return events
 
-        return Act(Award, AWARD.format(season=season, unit=unit), decision)
+        return Act(Award, AWARD_STREAM.format(season=season, unit=unit), decision)
 
     units = dict.fromkeys(line.unit for line in lines)
-    acts = [on(unit) for unit in units]
+    acts = [unit_act(unit) for unit in units]
     return desk.record(
         [*acts, *flags_on_late_grants(desk, acts, verdicts or {})], relies_on=relies_on
     )

@@ -1,17 +1,20 @@
-"""Acts on a unit's conduct record (sổ theo dõi chấp hành): inspections, disciplines, prosecutions.
+"""Commands on a unit's conduct record: inspections, disciplinary measures and prosecutions.
 
-Each of them may affect a granted award, which is then flagged in the same act. The council's own
-findings are in `ledger.acts.awarding.findings`.
+An inspection can defer the unit's awards, unless an authority approves an exception for it. If an
+event affects a granted award, that award is flagged in the same transaction. `FOR_ANYBODY` lets the
+council's secretariat record what another organisation (`body`) decided. The record is «sổ theo dõi
+chấp hành» in Vietnamese; the council's own findings are in `ledger.acts.awarding.findings`.
 """
 
 from collections.abc import Callable
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.shared_cases import on_case
-from ledger.acts.lookups import named_in_words, registered_units
-from ledger.acts.needed import Needed, Paper, Reason
+from ledger.acts.awarding.shared_cases import record_on_shared_case
+from ledger.acts.custom_regulations import needless_fields
+from ledger.acts.lookups import check_office_name, check_registered_units
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import Needed, Paper, Reason
 from ledger.acts.rights import (
     FOR_ANYBODY,
     FOR_ITSELF_OR_ANYBODY,
@@ -20,7 +23,6 @@ from ledger.acts.rights import (
     PARTY_INSPECTION,
     PARTY_ORG_COMMITTEE,
 )
-from ledger.acts.steps import needless_fields
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.conduct.terms import (
     Authority,
@@ -51,16 +53,18 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, fold_marks, viet_day
+from ledger.kernel.values import Code, fold_accents, viet_day
 from ledger.rulebook.regulation import FormOfDiscipline, OutcomeOfCase, StageOfCase
 
-CONDUCT = Conduct.stream_template
-OF_UNIT = "seasons/{season}/units/{unit}/conduct"
-DEFERRAL = clause_about("award.defer")
-EXCLUSION = clause_about("conduct.exclude")
+CONDUCT_STREAM = Conduct.stream_template
+CONDUCT_PATH = "seasons/{season}/units/{unit}/conduct"
+DEFERRAL_CLAUSE = clause_about("award.defer")
+EXCLUSION_CLAUSE = clause_about("conduct.exclude")
 
 
-def on_record(desk: Desk, season: str, unit: str, decision: Callable[[Conduct], Event]) -> Receipt:
+def record_conduct(
+    desk: Desk, season: str, unit: str, decision: Callable[[Conduct], Event]
+) -> Receipt:
     """Record a decision that may affect the awards of a unit."""
     return desk.on(Conduct, season, unit).decide(decision)
 
@@ -87,14 +91,14 @@ def _with_open_inspections(
 
 @act(
     "conduct.open-inspection",
-    OF_UNIT + "/inspections",
+    CONDUCT_PATH + "/inspections",
     says="Ghi nhận thanh tra, kiểm tra, kiểm toán",
     records="conduct.inspection-opened",
     about="award.defer",
     may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
     then=("conduct.conclude-inspection",),
-    offer=Offering(creates=("inspection",), numbered="TT"),
+    offer=Offering(creates=("inspection",), code_prefix="TT"),
 )
 def open_inspection(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -110,7 +114,7 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
     subject: Subject | None = None,
 ) -> Receipt:
     """Record that a body began an inspection, a check or an audit of the unit."""
-    named_in_words(desk, body, "body", under=DEFERRAL)
+    check_office_name(desk, body, "body", under=DEFERRAL_CLAUSE)
     first_day = opened_on or desk.mandate.on
     twins = [
         both(
@@ -122,9 +126,9 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
         for other in desk.state(Conduct, Conduct.stream_id(season, unit)).inspections.values()
         if other.counts
         and other.opened_on == first_day
-        and fold_marks(other.body) == fold_marks(body)
+        and fold_accents(other.body) == fold_accents(body)
     ]
-    receipt = on_record(
+    receipt = record_conduct(
         desk,
         season,
         unit,
@@ -143,12 +147,12 @@ def open_inspection(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "conduct.conclude-inspection",
-    OF_UNIT + "/inspections/{inspection}/conclusions",
+    CONDUCT_PATH + "/inspections/{inspection}/conclusions",
     says="Ghi nhận kết luận thanh tra, kiểm tra, kiểm toán",
     records="conduct.inspection-concluded",
     about="award.defer",
     may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
     then=("conduct.complete-remediation",),
 )
 def conclude_inspection(
@@ -162,7 +166,7 @@ def conclude_inspection(
     conclusion: Conclusion | None = None,
 ) -> Receipt:
     """Record the conclusion of an open inspection."""
-    receipt = on_record(
+    receipt = record_conduct(
         desk,
         season,
         unit,
@@ -175,12 +179,12 @@ def conclude_inspection(
 
 @act(
     "conduct.complete-remediation",
-    OF_UNIT + "/inspections/{inspection}/remediations",
+    CONDUCT_PATH + "/inspections/{inspection}/remediations",
     says="Ghi nhận khắc phục xong kết luận, kiến nghị",
     records="conduct.remediation-completed",
     about="award.defer",
     may=(INSPECTORATE, FOR_ITSELF_OR_ANYBODY),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
     offer=Offering(when=lambda inspection: inspection.awaits_remediation),
 )
 def complete_remediation(
@@ -192,7 +196,7 @@ def complete_remediation(
     document: Paper = None,
 ) -> Receipt:
     """Record that a conclusion or recommendation was remedied in full."""
-    receipt = on_record(
+    receipt = record_conduct(
         desk,
         season,
         unit,
@@ -203,12 +207,12 @@ def complete_remediation(
 
 @act(
     "conduct.approve-exception",
-    OF_UNIT + "/inspections/{inspection}/exceptions",
+    CONDUCT_PATH + "/inspections/{inspection}/exceptions",
     says="Ghi nhận chấp thuận ngoại lệ đối với căn cứ chưa xét",
     records="conduct.deferral-exception-approved",
     about="award.defer",
     may=(FOR_ANYBODY,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
     offer=Offering(when=lambda inspection: inspection.may_be_excepted),
 )
 def approve_exception(
@@ -222,8 +226,8 @@ def approve_exception(
     reason: Reason = None,
 ) -> Receipt:
     """Record the competent authority's exception for one ground."""
-    named_in_words(desk, authority, "authority", under=DEFERRAL)
-    receipt = on_record(
+    check_office_name(desk, authority, "authority", under=DEFERRAL_CLAUSE)
+    receipt = record_conduct(
         desk,
         season,
         unit,
@@ -236,12 +240,12 @@ def approve_exception(
 
 @act(
     "conduct.revoke-exception",
-    OF_UNIT + "/inspections/{inspection}/exception-revocations",
+    CONDUCT_PATH + "/inspections/{inspection}/exception-revocations",
     says="Ghi nhận rút chấp thuận ngoại lệ",
     records="conduct.deferral-exception-revoked",
     about="award.defer",
     may=(FOR_ANYBODY,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
     offer=Offering(when=lambda inspection: inspection.exception),
 )
 def revoke_exception(
@@ -255,8 +259,8 @@ def revoke_exception(
     reason: Reason = None,
 ) -> Receipt:
     """Record that a standing exception was taken back."""
-    named_in_words(desk, authority, "authority", under=DEFERRAL)
-    return on_record(
+    check_office_name(desk, authority, "authority", under=DEFERRAL_CLAUSE)
+    return record_conduct(
         desk,
         season,
         unit,
@@ -268,13 +272,13 @@ def revoke_exception(
 
 @act(
     "conduct.record-discipline",
-    OF_UNIT + "/disciplines",
+    CONDUCT_PATH + "/disciplines",
     says="Ghi nhận kỷ luật",
     records="conduct.discipline-recorded",
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
-    stream=CONDUCT,
-    offer=Offering(creates=("discipline",), numbered="KL"),
+    stream=CONDUCT_STREAM,
+    offer=Offering(creates=("discipline",), code_prefix="KL"),
 )
 def record_discipline(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -292,8 +296,8 @@ def record_discipline(  # noqa: PLR0913 — each is a field of the body
     post: LeadingPost | None = None,
 ) -> Receipt:
     """Record that a person of the unit was disciplined; the person is an opaque reference."""
-    registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
-    receipt = on_record(
+    check_registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
+    receipt = record_conduct(
         desk,
         season,
         unit,
@@ -320,12 +324,12 @@ def record_discipline(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "conduct.annul-discipline",
-    OF_UNIT + "/disciplines/{discipline}/annulments",
+    CONDUCT_PATH + "/disciplines/{discipline}/annulments",
     says="Ghi nhận hủy kỷ luật",
     records="conduct.discipline-annulled",
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
 )
 def annul_discipline(
     desk: Desk,
@@ -337,7 +341,7 @@ def annul_discipline(
     reason: Reason = None,
 ) -> Receipt:
     """Record that the competent authority annulled a discipline, on every record that has it."""
-    return on_case(
+    return record_on_shared_case(
         desk,
         season,
         unit,
@@ -348,13 +352,13 @@ def annul_discipline(
 
 @act(
     "conduct.record-prosecution",
-    OF_UNIT + "/prosecutions",
+    CONDUCT_PATH + "/prosecutions",
     says="Ghi nhận khởi tố, truy tố",
     records="conduct.prosecution-recorded",
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
-    stream=CONDUCT,
-    offer=Offering(creates=("prosecution",), numbered="KT"),
+    stream=CONDUCT_STREAM,
+    offer=Offering(creates=("prosecution",), code_prefix="KT"),
 )
 def record_prosecution(
     desk: Desk,
@@ -368,8 +372,8 @@ def record_prosecution(
     offence_unit: OffenceUnit | None = None,
 ) -> Receipt:
     """Record a criminal case against a person of the unit."""
-    registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
-    return on_record(
+    check_registered_units(desk, [offence_unit] if offence_unit else [], "offence_unit")
+    return record_conduct(
         desk,
         season,
         unit,
@@ -381,12 +385,12 @@ def record_prosecution(
 
 @act(
     "conduct.advance-prosecution",
-    OF_UNIT + "/prosecutions/{prosecution}/advances",
+    CONDUCT_PATH + "/prosecutions/{prosecution}/advances",
     says="Ghi nhận truy tố sau khởi tố",
     records="conduct.prosecution-advanced",
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
     offer=Offering(when=lambda prosecution: prosecution.is_investigated),
 )
 def advance_prosecution(
@@ -398,7 +402,7 @@ def advance_prosecution(
     document: Paper = None,
 ) -> Receipt:
     """Record that a case under investigation led to prosecution, on every record that has it."""
-    return on_case(
+    return record_on_shared_case(
         desk,
         season,
         unit,
@@ -409,12 +413,12 @@ def advance_prosecution(
 
 @act(
     "conduct.end-prosecution",
-    OF_UNIT + "/prosecutions/{prosecution}/endings",
+    CONDUCT_PATH + "/prosecutions/{prosecution}/endings",
     says="Ghi nhận kết thúc vụ việc khởi tố, truy tố",
     records="conduct.prosecution-ended",
     about="conduct.exclude",
     may=(FOR_ANYBODY,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
 )
 def end_prosecution(
     desk: Desk,
@@ -426,7 +430,7 @@ def end_prosecution(
     document: Paper = None,
 ) -> Receipt:
     """Record how a case ended, on every unit's record that has it (R-23)."""
-    return on_case(
+    return record_on_shared_case(
         desk,
         season,
         unit,
@@ -437,13 +441,13 @@ def end_prosecution(
 
 @act(
     "conduct.record-deep-review",
-    OF_UNIT + "/deep-reviews",
+    CONDUCT_PATH + "/deep-reviews",
     says="Ghi nhận kết quả kiểm điểm sâu",
     records="conduct.deep-review-recorded",
     about="party.rating",
     may=(PARTY_ORG_COMMITTEE, PARTY_INSPECTION, FOR_PARTY),
-    stream=CONDUCT,
-    offer=Offering(creates=("discipline",), numbered="KD"),
+    stream=CONDUCT_STREAM,
+    offer=Offering(creates=("discipline",), code_prefix="KD"),
 )
 def record_deep_review(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -458,7 +462,7 @@ def record_deep_review(  # noqa: PLR0913 — each is a field of the body
     document: Paper = None,
 ) -> Receipt:
     """Record the result of an in-depth review; it has no effect of its own."""
-    return on_record(
+    return record_conduct(
         desk,
         season,
         unit,

@@ -10,18 +10,27 @@ from collections.abc import Sequence
 from typing import Annotated, Any
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.conduct import CONDUCT, EXCLUSION, OF_UNIT, on_record
-from ledger.acts.awarding.shared_cases import acts_on_records, has_case, records_of
-from ledger.acts.lookups import council_meeting, named_in_words, registered_units
-from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.awarding.conduct import (
+    CONDUCT_PATH,
+    CONDUCT_STREAM,
+    EXCLUSION_CLAUSE,
+    record_conduct,
+)
+from ledger.acts.awarding.shared_cases import (
+    acts_on_records,
+    case_events,
+    has_case,
+    records_sharing_case,
+)
+from ledger.acts.lookups import check_office_name, check_registered_units, council_meeting
 from ledger.acts.offering import CONFIRMING, IN_SESSION, Offering
+from ledger.acts.required_fields import Needed, NeededWhen, Paper, Reason
 from ledger.acts.rights import COUNCIL, STANDING_BODY
-from ledger.acts.scoring.recomputing import versions
-from ledger.acts.scoring.reprimand_papers import batches_known, seasons_known
-from ledger.acts.scoring.scorecards import CARD
+from ledger.acts.scoring.recomputing import stream_versions
+from ledger.acts.scoring.reprimand_papers import load_council_batches, load_council_seasons
+from ledger.acts.scoring.scorecards import CARD_STREAM
 from ledger.aggregates.conduct import (
     Conduct,
-    ConductAttributed,
     DisciplineRecorded,
     ProsecutionRecorded,
 )
@@ -41,20 +50,20 @@ from ledger.kernel.refusals import Faults
 from ledger.kernel.terms import Document, MeetingCode, ReasonText, SeasonCode, UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code
-from ledger.questions.scoring.reprimands import already_cost
-from ledger.rulebook.eligibility import condition_name, to_confirm
+from ledger.questions.scoring.reprimands import deductions_behind_finding
+from ledger.rulebook.eligibility import condition_name, conditions_to_confirm
 from ledger.rulebook.regulation import KindOfShortcoming, LevelOfParty
 
 
 @act(
     "conduct.find-shortcoming",
-    OF_UNIT + "/shortcomings",
+    CONDUCT_PATH + "/shortcomings",
     says="Kết luận hạn chế, khuyết điểm",
     records="conduct.shortcoming-found",
     about="award.lower",
     may=(COUNCIL,),
-    stream=CONDUCT,
-    offer=Offering(meetings=IN_SESSION, creates=("shortcoming",), numbered="HC"),
+    stream=CONDUCT_STREAM,
+    offer=Offering(meetings=IN_SESSION, creates=("shortcoming",), code_prefix="HC"),
 )
 def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -73,7 +82,7 @@ def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
 
     If one of them is a reprimand that had cost the unit points already, the event says so (R-20).
     """
-    grounds = desk.ledger.journal.chosen(relies_on)
+    grounds = desk.ledger.journal.events_at(relies_on)
     found_positions = {event.position for event in grounds}
     faults = Faults()
     for index, position in enumerate(relies_on):
@@ -81,11 +90,13 @@ def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
         faults.check(exists, f"không có sự kiện số {position}", path=("relies_on", index))
     faults.refuse()
     session = council_meeting(desk, season, meeting)
-    card = desk.state(Scorecard, CARD.format(season=season, unit=unit))
-    cost = already_cost(grounds, document, batches_known(desk), card, seasons_known(desk))
+    card = desk.state(Scorecard, CARD_STREAM.format(season=season, unit=unit))
+    cost = deductions_behind_finding(
+        grounds, document, load_council_batches(desk), card, load_council_seasons(desk)
+    )
     finding = Act(
         Conduct,
-        CONDUCT.format(season=season, unit=unit),
+        CONDUCT_STREAM.format(season=season, unit=unit),
         lambda conduct: conduct.find_shortcoming(
             code,
             kind,
@@ -103,12 +114,12 @@ def find_shortcoming(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "conduct.withdraw-shortcoming",
-    OF_UNIT + "/shortcomings/{shortcoming}/withdrawals",
+    CONDUCT_PATH + "/shortcomings/{shortcoming}/withdrawals",
     says="Rút kết luận hạn chế, khuyết điểm",
     records="conduct.shortcoming-withdrawn",
     about="award.lower",
     may=(COUNCIL,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
 )
 def withdraw_shortcoming(
     desk: Desk,
@@ -120,7 +131,7 @@ def withdraw_shortcoming(
     reason: Reason = None,
 ) -> Receipt:
     """Record that the council withdrew a finding."""
-    return on_record(
+    return record_conduct(
         desk,
         season,
         unit,
@@ -130,13 +141,13 @@ def withdraw_shortcoming(
 
 @act(
     "conduct.replace-condition",
-    OF_UNIT + "/condition-replacements",
+    CONDUCT_PATH + "/condition-replacements",
     says="Thay điều kiện xếp loại tổ chức đảng bằng quyết định của Hội đồng",
     records="conduct.condition-replaced",
     about="party.condition",
     may=(COUNCIL,),
-    stream=CONDUCT,
-    offer=Offering(meetings=IN_SESSION, creates=("replacement",), numbered="DK"),
+    stream=CONDUCT_STREAM,
+    offer=Offering(meetings=IN_SESSION, creates=("replacement",), code_prefix="DK"),
 )
 def replace_condition(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -152,8 +163,8 @@ def replace_condition(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Accept another assessment in place of a party rating that the unit cannot have (R-18)."""
     session = council_meeting(desk, season, meeting)
-    named_in_words(desk, assessed_by, "assessed_by", under=clause_about("party.condition"))
-    return on_record(
+    check_office_name(desk, assessed_by, "assessed_by", under=clause_about("party.condition"))
+    return record_conduct(
         desk,
         season,
         unit,
@@ -165,12 +176,12 @@ def replace_condition(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "conduct.withdraw-replacement",
-    OF_UNIT + "/condition-replacements/{replacement}/withdrawals",
+    CONDUCT_PATH + "/condition-replacements/{replacement}/withdrawals",
     says="Rút quyết định thay điều kiện",
     records="conduct.condition-replacement-withdrawn",
     about="party.condition",
     may=(COUNCIL,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
 )
 def withdraw_replacement(
     desk: Desk,
@@ -182,7 +193,7 @@ def withdraw_replacement(
     reason: Reason = None,
 ) -> Receipt:
     """Record that the council withdrew its replacement of a condition."""
-    return on_record(
+    return record_conduct(
         desk,
         season,
         unit,
@@ -192,12 +203,12 @@ def withdraw_replacement(
 
 @act(
     "conduct.confirm-conditions",
-    OF_UNIT + "/confirmations",
+    CONDUCT_PATH + "/confirmations",
     says="Xác nhận điều kiện mà sổ cái không tự kiểm tra",
     records="conduct.conditions-confirmed",
     about="award.conditions",
     may=(COUNCIL, STANDING_BODY),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
     offer=Offering(needs=(CONFIRMING,)),
 )
 def confirm_conditions(
@@ -225,15 +236,16 @@ def confirm_conditions(
     ] = None,
 ) -> Receipt:
     """Answer, for one unit or several, the conditions and clauses that are applied by hand."""
-    registered_units(desk, alike, "alike")
+    check_registered_units(desk, alike, "alike")
     conditions = {
-        condition.code: condition_name(condition) for condition in to_confirm(desk.scope.rules)
+        condition.code: condition_name(condition)
+        for condition in conditions_to_confirm(desk.scope.rules)
     }
     units = list(dict.fromkeys([unit, *alike]))
     acts: list[Act[Any]] = [
         Act(
             Conduct,
-            CONDUCT.format(season=season, unit=code),
+            CONDUCT_STREAM.format(season=season, unit=code),
             lambda conduct: conduct.confirm_conditions(
                 conditions, applies, document=document, reason=reason
             ),
@@ -245,12 +257,12 @@ def confirm_conditions(
 
 @act(
     "conduct.attribute",
-    OF_UNIT + "/attributions",
+    CONDUCT_PATH + "/attributions",
     says="Quyết định đơn vị chịu trách nhiệm về kỷ luật, khởi tố, truy tố",
     records="conduct.attributed",
     about="conduct.exclude",
     may=(COUNCIL,),
-    stream=CONDUCT,
+    stream=CONDUCT_STREAM,
 )
 def attribute(
     desk: Desk,
@@ -273,10 +285,10 @@ def attribute(
     That unit gets the fact on its own record under the same code, in the same act, with all that
     has happened in the case. Every other record that has the case gets the decision too.
     """
-    registered_units(desk, [to], "to")
-    records = dict(records_of(desk, season, unit, code))
+    check_registered_units(desk, [to], "to")
+    records = dict(records_sharing_case(desk, season, unit, code))
     own_stream, history = next(iter(records.items()))
-    other = CONDUCT.format(season=season, unit=to)
+    other = CONDUCT_STREAM.format(season=season, unit=to)
     if other not in records:
         records |= desk.ledger.journal.histories([other])
     acts: list[Act[Any]] = [
@@ -287,21 +299,15 @@ def attribute(
         )
     ]
     if not has_case(records[other], code, history):
-        events = _case_events(desk, own_stream, code)
+        own_record = standing(desk.ledger.journal.history(own_stream))
+        events = [recorded.facts for recorded in case_events(own_record, code)]
         acts.append(Act(Conduct, other, lambda conduct: _check_copy(conduct, events), caused_by=0))
-    return desk.record(acts, relies_on=versions(records))
-
-
-def _case_events(desk: Desk, stream: str, code: str) -> Sequence[Event]:
-    """Return the events of a discipline or prosecution, except those that attribute it."""
-    history = standing(desk.ledger.journal.history(stream))
-    of_code = [e.facts for e in history if getattr(e.facts, "code", None) == code]
-    return [e for e in of_code if not isinstance(e, ConductAttributed)]
+    return desk.record(acts, relies_on=stream_versions(records))
 
 
 def _check_copy(record: Conduct, events: Sequence[Event]) -> Sequence[Event]:
     """Return `events`, to copy to another unit's record; raise `Refused` if their code is taken."""
     first = events[0] if events else None
     if isinstance(first, DisciplineRecorded | ProsecutionRecorded):
-        record.check_new(first.code, EXCLUSION)
+        record.check_code_unused(first.code, EXCLUSION_CLAUSE)
     return events

@@ -1,7 +1,7 @@
-"""Acts that decide grades (xếp loại), of one unit or of a cluster, on one document.
+"""Commands that record the grades (xếp loại) which a document gives one unit or a cluster.
 
-A grade is recorded even if the rules give another one; the event says which. An award that was
-granted on an earlier grade is flagged for review.
+A grade, a unit's overall rating for a season, is recorded even if the rules give another one; the
+event says which. An award that was granted on an earlier grade is flagged for review.
 """
 
 from collections import Counter
@@ -11,14 +11,14 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import histories_about
+from ledger.acts.awarding.award_flags import eligibility_histories
 from ledger.acts.awarding.awards import FOR_PROPOSER
-from ledger.acts.faults import of_part
-from ledger.acts.lookups import council_meeting, with_cards_here
-from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.faults import with_path_prefix
+from ledger.acts.lookups import check_handled_units, council_meeting
 from ledger.acts.offering import GRADING, IN_SESSION, Offering
+from ledger.acts.required_fields import NeededWhen, Paper
 from ledger.acts.rights import COUNCIL, DISTRICT
-from ledger.acts.scoring.recomputing import versions
+from ledger.acts.scoring.recomputing import stream_versions
 from ledger.aggregates.grade import GradeCode, GradeDecided, UnitGrade, grade_stream
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
@@ -62,7 +62,7 @@ def decide(
 ) -> Receipt:
     """Record a unit's grade, in place of an earlier one, even if it contradicts the rules."""
     line = GradeLine(unit=unit, grade=grade, reason=reason)
-    return _record(desk, season, [line], document, meeting, is_list=False)
+    return _record_grades(desk, season, [line], document, meeting, is_list=False)
 
 
 @act(
@@ -88,14 +88,14 @@ def decide_all(
     meeting: MeetingCode | None = None,
 ) -> Receipt:
     """Record the grades that one document gives several units: all of them or none."""
-    del cluster  # it is the scope
+    del cluster  # already resolved in `desk.scope`
     units = [line.unit for line in lines]
-    desk.faults.once(units, field="lines")
-    with_cards_here(desk, units, "lines")
-    return _record(desk, season, lines, document, meeting, is_list=True)
+    desk.faults.check_unique(units, field="lines")
+    check_handled_units(desk, units, "lines")
+    return _record_grades(desk, season, lines, document, meeting, is_list=True)
 
 
-def _record(
+def _record_grades(
     desk: Desk,
     season: str,
     lines: Sequence[GradeLine],
@@ -111,9 +111,9 @@ def _record(
     session = council_meeting(desk, season, meeting)
     relies_on: dict[str, int] = {}
     for line in lines:  # read before the grades are worked out, so that no later change is missed
-        relies_on = versions(histories_about(desk, season, line.unit)) | relies_on
+        relies_on = stream_versions(eligibility_histories(desk, season, line.unit)) | relies_on
     day = desk.mandate.on if desk.mandate.dated else None
-    desk.ledger.kept.expect_complete(recount_for=desk.mandate)
+    desk.ledger.cache.expect_complete(recount_for=desk.mandate)  # raises if events were deleted
     grades = cluster_grades(desk.ledger, season, desk.scope.cluster, decided_on=day)
     before = {unit: entry.decided.grade for unit, entry in grades.items() if entry.decided}
     holders = Counter((before | {line.unit: line.grade for line in lines}).values())
@@ -136,7 +136,7 @@ def _record(
         Act(
             UnitGrade,
             grade_stream(season, line.unit),
-            of_part(deciding(line), "lines", index) if is_list else deciding(line),
+            with_path_prefix(deciding(line), "lines", index) if is_list else deciding(line),
         )
         for index, line in enumerate(lines)
         if line.unit in grades

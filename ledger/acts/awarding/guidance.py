@@ -1,13 +1,17 @@
-"""Acts on the annual guidance (hướng dẫn hằng năm), and on ties at a quota's limit."""
+"""Commands on the annual guidance (hướng dẫn hằng năm), and on ties at a quota's limit.
+
+The guidance says how many of each award a cluster (a group of competing units) gets in a season,
+and which documents an application (dossier) needs, and by when.
+"""
 
 from collections.abc import Iterable
 from typing import Annotated
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.awarding.awards import must_be_award, must_be_awards
-from ledger.acts.lookups import council_meeting, of_cluster
-from ledger.acts.needed import Paper, Reason
+from ledger.acts.lookups import check_cluster_members, council_meeting
 from ledger.acts.offering import IN_SESSION, Offering
+from ledger.acts.required_fields import Paper, Reason
 from ledger.acts.rights import COUNCIL, DISTRICT, standing_body
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
@@ -31,7 +35,7 @@ OF_SEASON = "seasons/{season}/guidance"
     may=(DISTRICT, standing_body(BodyKind.DISTRICT)),
     stream=GUIDANCE,
     looks_ahead=True,
-    offer=Offering(asked=lambda rules: rules.awards, creates=("dossier-item",)),
+    offer=Offering(called_for=lambda rules: rules.awards, creates=("dossier-item",)),
 )
 def issue(
     desk: Desk,
@@ -80,7 +84,7 @@ def decide_tie(
     reason: Reason = None,
 ) -> Receipt:
     """Decide the order of a cluster's units that are tied for the last place of a quota (R-25)."""
-    of_cluster(desk, units, "units")
+    check_cluster_members(desk, units, "units")
     must_be_award(desk, level)
     session = council_meeting(desk, season, meeting)
     return desk.on(Guidance, season).decide(

@@ -1,11 +1,21 @@
-"""Acts on matters being verified (vụ việc đang xem xét); each may affect a granted award (R-21)."""
+"""Commands ("acts") that open and conclude a matter (vụ việc đang xem xét) about a unit.
+
+A matter is an undecided case, such as an investigation or a complaint that an organisation (`body`)
+is verifying. It can defer the unit's awards, or affect one already granted (R-21).
+"""
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import named_in_words
-from ledger.acts.needed import Paper
+from ledger.acts.lookups import check_office_name
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import Paper
 from ledger.acts.rights import FOR_ITSELF_OR_ANYBODY, INSPECTORATE, PARTY_INSPECTION
-from ledger.aggregates.matter import DEFERRAL, KindOfMatter, MatterCode, Matters, ViolationFound
+from ledger.aggregates.matter import (
+    DEFERRAL_CLAUSE,
+    KindOfMatter,
+    MatterCode,
+    Matters,
+    ViolationFound,
+)
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.terms import (
     BodyInWords,
@@ -31,7 +41,7 @@ def matter_kind_name(desk: Desk, kind: str) -> str:
     desk.faults.check(
         kind in names,
         f"không có loại vụ việc {kind}; nhận: {', '.join(names)}",
-        under=DEFERRAL,
+        under=DEFERRAL_CLAUSE,
         field="kind",
     )
     return names.get(kind, kind)
@@ -46,7 +56,7 @@ def matter_kind_name(desk: Desk, kind: str) -> str:
     may=(INSPECTORATE, PARTY_INSPECTION, FOR_ITSELF_OR_ANYBODY),
     stream=MATTERS,
     then=("matter.conclude",),
-    offer=Offering(creates=("matter",), numbered="VV"),
+    offer=Offering(creates=("matter",), code_prefix="VV"),
 )
 def open_matter(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -62,7 +72,7 @@ def open_matter(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Record that a body began to verify a matter about the unit."""
     name = matter_kind_name(desk, kind)
-    named_in_words(desk, body, "body", under=DEFERRAL)
+    check_office_name(desk, body, "body", under=DEFERRAL_CLAUSE)
     opening = Act(
         Matters,
         MATTERS.format(season=season, unit=unit),

@@ -1,7 +1,9 @@
 """Commands that record party ratings (xếp loại tổ chức cơ sở đảng; C.4).
 
 A unit's eligibility for awards depends on the rating of the party organisation that covers it.
-Party bodies supply the ratings, and one organisation can cover several units.
+Party bodies supply the ratings, and one organisation can cover several units. To replace a rating,
+the author sends its current level as `seen` (optimistic concurrency). `desk` is a command's
+context, and `desk.mandate` its author and effective date.
 """
 
 from collections import Counter
@@ -12,14 +14,19 @@ from typing import Annotated, NamedTuple
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.combined import Combined
+from ledger.acts.combined import CombinedCommand
 from ledger.acts.days import must_not_precede
-from ledger.acts.faults import of_part
-from ledger.acts.lookups import named_in_words, new, registered_units, require_registered
-from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.faults import with_path_prefix
+from ledger.acts.lookups import (
+    check_office_name,
+    check_registered_units,
+    on_new_stream,
+    require_registered,
+)
 from ledger.acts.offering import Offering
-from ledger.acts.organising.new_codes import NewCodes
-from ledger.acts.organising.registers import cover_unit, covered_elsewhere
+from ledger.acts.organising.new_codes import CodeGenerator
+from ledger.acts.organising.registers import cover_unit, other_covering_organisation
+from ledger.acts.required_fields import NeededWhen, Paper, Reason
 from ledger.acts.rights import FOR_PARTY, PARTY_COMMITTEE, PARTY_INSPECTION, PARTY_ORG_COMMITTEE
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.party_organisation import PartyOrganisation
@@ -95,12 +102,10 @@ def record(  # noqa: PLR0913 — each is a field of the body
     them. If the rating body is registered, its relation to the organisation comes from the
     registers.
     """
-    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
-    day = _as_of(desk, as_of, document)
-    paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
-    rating_act, read_versions = _prepare_rating(
-        desk, season, RatedOrganisation.of(organisation, level, covers, seen), paper
-    )
+    check_office_name(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    paper = _rating_document(desk, status, rated_by, as_of, rated_by_body, evaluator, document)
+    row = RatedOrganisation(organisation=organisation, level=level, covers=covers, seen=seen)
+    rating_act, read_versions = _prepare_rating(desk, season, row, paper)
     return desk.record([rating_act], relies_on=read_versions)
 
 
@@ -118,16 +123,13 @@ class RatedOrganisation(Value):
         None
     )
 
-    @classmethod
-    def of(
-        cls, organisation: str, level: PartyLevel, covers: tuple[str, ...], seen: PartyLevel | None
-    ) -> RatedOrganisation:
-        """Build a row from positional arguments."""
-        return cls(organisation=organisation, level=level, covers=covers, seen=seen)
 
+class RatingDocument(NamedTuple):
+    """The details of a rating document that apply to every organisation it rates.
 
-class RatingPaper(NamedTuple):
-    """The details of a rating document that apply to every organisation it rates."""
+    `rated_by` is the rater's name, `rated_by_body` its code if it is registered, and `evaluator`
+    its stated relation to the rated organisation.
+    """
 
     status: Status
     rated_by: str
@@ -138,9 +140,20 @@ class RatingPaper(NamedTuple):
     as_of_assumed: bool = False
 
 
-def _as_of(desk: Desk, stated_day: date | None, document: DocumentRef | None) -> date:
-    """Return a rating's as-of date: as stated, else the document's date, else the command's."""
-    return stated_day or (document.date if document else None) or desk.mandate.on
+def _rating_document(
+    desk: Desk,
+    status: Status,
+    rated_by: str,
+    stated_day: date | None,
+    rated_by_body: str | None,
+    evaluator: Rater | None,
+    document: DocumentRef | None,
+) -> RatingDocument:
+    """Bundle the details; an unstated as-of date is taken from the document, else the command."""
+    as_of = stated_day or (document.date if document else None) or desk.mandate.on
+    return RatingDocument(
+        status, rated_by, as_of, rated_by_body, evaluator, document, as_of_assumed=not stated_day
+    )
 
 
 @act(
@@ -171,13 +184,11 @@ def record_all(  # noqa: PLR0913 — each is a field of the body
     document: Paper = None,
 ) -> Receipt:
     """Record the ratings of several party organisations from one document, atomically."""
-    desk.faults.once((r.organisation for r in ratings), field="ratings")
-    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
-    day = _as_of(desk, as_of, document)
-    paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
-    return _record_ratings(
-        desk, season, dict(enumerate({r.organisation: r for r in ratings}.values())), paper
-    )
+    desk.faults.check_unique((row.organisation for row in ratings), field="ratings")
+    check_office_name(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    paper = _rating_document(desk, status, rated_by, as_of, rated_by_body, evaluator, document)
+    by_organisation = {row.organisation: row for row in ratings}  # duplicates are reported above
+    return _record_ratings(desk, season, dict(enumerate(by_organisation.values())), paper)
 
 
 class RatedUnit(Value):
@@ -243,58 +254,74 @@ def record_units(  # noqa: PLR0913 — each is a field of the body
     Coverage starts on `covered_from`. The default, marked as assumed, is the season's first day, or
     `as_of` if another organisation has ever covered the unit.
     """
-    desk.faults.once((r.unit for r in ratings), field="ratings")
-    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
-    day = _as_of(desk, as_of, document)
-    paper = RatingPaper(status, rated_by, day, rated_by_body, evaluator, document, not as_of)
-    organisations = desk.states_below(PartyOrganisation, PartyOrganisation.stream_prefix())
-    covering = {unit: state.code(1) for state in organisations for unit in state.units(day)}
-    ever_covered = {b.what for state in organisations for b in state.coverages}
-    begins = min(desk.ledger.state(Season, season).starts_on or day, day)
-    if covered_from and covered_from > day:
-        desk.faults.add(
-            Refused(
-                both(
-                    f"không được sau ngày xếp loại, {viet_day(day)}",
-                    f"This cannot be after the day of the rating, {day}.",
-                ),
-                field="covered_from",
-            )
-        )
-        covered_from = None  # so that the rows are checked too
-    combination = Combined(desk)
-    codes = NewCodes(desk.ledger)
-    days: list[date] = []
+    desk.faults.check_unique((row.unit for row in ratings), field="ratings")
+    check_office_name(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    paper = _rating_document(desk, status, rated_by, as_of, rated_by_body, evaluator, document)
+    organisation_by_unit, ever_covered_units = _coverage(desk, paper.as_of)
+    season_start = min(desk.ledger.state(Season, season).starts_on or paper.as_of, paper.as_of)
+    stated_start = _checked_coverage_start(desk, covered_from, paper.as_of)
+    combination = CombinedCommand(desk)  # its parts are recorded in one transaction
+    codes = CodeGenerator(desk.ledger)
+    coverage_starts: list[date] = []
     manager = rated_by_body or desk.mandate.on_behalf_of or desk.mandate.by.body
-    rating_rows: dict[int, RatedOrganisation] = {}
-    first: dict[str, RatedUnit] = {}
+    rating_by_index: dict[int, RatedOrganisation] = {}
+    first_row_by_organisation: dict[str, RatedUnit] = {}
     for index, row in enumerate(ratings):
-        if row.unit not in covering:
+        if row.unit not in organisation_by_unit:
+            default_start = paper.as_of if row.unit in ever_covered_units else season_start
+            start = stated_start or default_start
             with combination.clerks_part("ratings", index) as part:
-                days.append(covered_from or (day if row.unit in ever_covered else begins))
-                covering[row.unit] = _register_own_organisation(
-                    part, row, days[-1], manager, codes, is_stated=bool(covered_from)
+                coverage_starts.append(start)
+                organisation_by_unit[row.unit] = _register_own_organisation(
+                    part, row, start, manager, codes, is_stated=bool(stated_start)
                 )
-        if not (organisation := covering.get(row.unit)):
-            continue
-        other = first.setdefault(organisation, row)
-        if other is row:
-            rating_rows[index] = RatedOrganisation.of(organisation, row.level, (), row.seen)
-        desk.faults.check(
-            other.level == row.level,
-            both(
-                f"đơn vị {row.unit} chung tổ chức đảng với đơn vị {other.unit}, "
-                "nên phải cùng một mức",
-                f"{row.unit} and {other.unit} share a party organisation, so they need the same "
-                "rating.",
-            ),
-            under=clause_about("party.rating"),
-            path=("ratings", index, "level"),
-        )
+        if not (organisation := organisation_by_unit.get(row.unit)):
+            continue  # its registration was refused, and that error is collected
+        # Units may share an organisation. Its first row rates it, and the others must agree.
+        first_row = first_row_by_organisation.setdefault(organisation, row)
+        if first_row is row:
+            rating_by_index[index] = RatedOrganisation(
+                organisation=organisation, level=row.level, covers=(), seen=row.seen
+            )
+        _check_same_level(desk, index, row, first_row)
     with combination.part() as part:
-        _record_ratings(part, season, rating_rows, paper)
+        _record_ratings(part, season, rating_by_index, paper)
     receipt = combination.record()
-    return receipt._replace(notices=(*receipt.notices, *_coverage_notices(days)))
+    return receipt._replace(notices=(*receipt.notices, *_coverage_notices(coverage_starts)))
+
+
+def _coverage(desk: Desk, day: date) -> tuple[dict[str, str], set[str]]:
+    """Return each unit's party organisation on `day`, and the units that ever had one."""
+    organisations = desk.states_below(PartyOrganisation, PartyOrganisation.stream_prefix())
+    organisation_by_unit = {
+        unit: PartyOrganisation.part(organisation.stream, "organisation")
+        for organisation in organisations
+        for unit in organisation.units(day)
+    }
+    periods = (period for organisation in organisations for period in organisation.coverages)
+    return organisation_by_unit, {period.what for period in periods}
+
+
+def _checked_coverage_start(desk: Desk, covered_from: date | None, day: date) -> date | None:
+    """Return `covered_from`; if it is after the rating's `day`, add an error and return None."""
+    if covered_from and covered_from > day:
+        says = both(
+            f"không được sau ngày xếp loại, {viet_day(day)}",
+            f"This cannot be after the day of the rating, {day}.",
+        )
+        desk.faults.add(Refused(says, field="covered_from"))
+        return None  # so that the rows are checked too
+    return covered_from
+
+
+def _check_same_level(desk: Desk, index: int, row: RatedUnit, other: RatedUnit) -> None:
+    """Add an error if two units of one party organisation are given different ratings."""
+    says = both(
+        f"đơn vị {row.unit} chung tổ chức đảng với đơn vị {other.unit}, nên phải cùng một mức",
+        f"{row.unit} and {other.unit} share a party organisation, so they need the same rating.",
+    )
+    path = ("ratings", index, "level")
+    desk.faults.check(other.level == row.level, says, under=clause_about("party.rating"), path=path)
 
 
 def _coverage_notices(first_days: list[date]) -> list[str]:
@@ -310,15 +337,21 @@ def _coverage_notices(first_days: list[date]) -> list[str]:
 
 
 def _register_own_organisation(
-    desk: Desk, row: RatedUnit, from_day: date, manager: str, codes: NewCodes, *, is_stated: bool
+    desk: Desk,
+    row: RatedUnit,
+    from_day: date,
+    manager: str,
+    codes: CodeGenerator,
+    *,
+    is_stated: bool,
 ) -> str:
     """Register a new party organisation that covers just one unit, and return its code.
 
     Unless `is_stated`, `from_day` is marked as assumed.
     """
     mandate, unit = desk.mandate, row.unit
-    registered_units(desk, [unit], "unit")
-    desk.faults.check(
+    check_registered_units(desk, [unit], "unit")
+    desk.faults.check(  # this role may supply ratings, but may not register organisations
         mandate.by.role is not Role.PARTY_INSPECTION,
         both(
             f"đơn vị {unit} chưa có tổ chức đảng trong sổ; hãy nhờ Thường trực "
@@ -330,13 +363,13 @@ def _register_own_organisation(
         field="unit",
     )
     desk.faults.refuse()
-    usual = phrase("Tổ chức đảng {unit}", unit=desk.ledger.state(Unit, unit).names.last)
-    name = row.organisation_name or as_recorded(usual)
-    code = codes.of(row.organisation_name or usual)
+    default_name = phrase("Tổ chức đảng {unit}", unit=desk.ledger.state(Unit, unit).names.last)
+    name = row.organisation_name or as_recorded(default_name)
+    code = codes.code_for(row.organisation_name or default_name)
     assumed_fields = None if is_stated else ("from_day",)
     require_registered(desk, [manager], "managed_by", "body")
     desk.on(PartyOrganisation, code).decide(
-        new(
+        on_new_stream(
             lambda state: state.register(
                 name, managed_by=manager, from_day=from_day, assumed=assumed_fields
             )
@@ -347,7 +380,7 @@ def _register_own_organisation(
 
 
 def _record_ratings(
-    desk: Desk, season: str, ratings: Mapping[int, RatedOrganisation], paper: RatingPaper
+    desk: Desk, season: str, ratings: Mapping[int, RatedOrganisation], paper: RatingDocument
 ) -> Receipt:
     """Record several party ratings in one transaction.
 
@@ -363,19 +396,21 @@ def _record_ratings(
 
 
 def _prepare_rating(
-    desk: Desk, season: str, row: RatedOrganisation, paper: RatingPaper, *path: str | int
+    desk: Desk, season: str, row: RatedOrganisation, paper: RatingDocument, *path: str | int
 ) -> tuple[Act[PartyRating], dict[str, int]]:
-    """Validate one party rating, and return its pending command and the stream version it read.
+    """Validate one party rating, and return its decision and the organisation's stream version.
 
     `path` is the rating's field path in the request, for error messages.
     """
     organisation = row.organisation
     state = desk.ledger.state(PartyOrganisation, organisation)
     covered_units = state.units(paper.as_of)
-    if row.seen:  # it replaces a provisional rating
+    replaces_provisional_rating = row.seen
+    if replaces_provisional_rating:
+        # Units that a certificate added to it stay covered, unless rated differently elsewhere.
         certified_units = desk.ledger.state(PartyRating, season, organisation).certified
-        rated_elsewhere = _rated_otherwise(
-            desk, (season, organisation), certified_units, row.level, paper.as_of
+        rated_elsewhere = _conflicting_ratings(
+            desk, season, organisation, certified_units, row.level, paper.as_of
         )
         covered_units += tuple(
             unit for unit in certified_units if unit not in {*covered_units, *rated_elsewhere}
@@ -411,7 +446,7 @@ def _prepare_rating(
             as_of_assumed=paper.as_of_assumed,
         )
 
-    deciding = Act(PartyRating, stream, of_part(decision, *path) if path else decision)
+    deciding = Act(PartyRating, stream, with_path_prefix(decision, *path) if path else decision)
     return deciding, {state.stream: state.version}
 
 
@@ -439,7 +474,7 @@ def revise(  # noqa: PLR0913 — each is a field of the body
 ) -> Receipt:
     """Change a party organisation's rating; `seen` must be the level currently recorded."""
     state = desk.ledger.state(PartyOrganisation, organisation)
-    named_in_words(desk, rated_by, "rated_by", under=clause_about("party.rating"))
+    check_office_name(desk, rated_by, "rated_by", under=clause_about("party.rating"))
     rater_kind = _evaluator(desk, state, rated_by_body, evaluator)
     return desk.on(PartyRating, season, organisation).decide(
         lambda rating: rating.revise(
@@ -476,11 +511,12 @@ def certify_coverage(
 
     A unit is refused if another organisation covers it and has a different rating.
     """
-    registered_units(desk, units, "units")
-    named_in_words(desk, certified_by, "certified_by", under=clause_about("party.condition"))
-    if (rating := desk.ledger.state(PartyRating, season, organisation).rating) and not desk.replays:
-        rated_elsewhere = _rated_otherwise(
-            desk, (season, organisation), units, rating.level, rating.as_of
+    check_registered_units(desk, units, "units")
+    check_office_name(desk, certified_by, "certified_by", under=clause_about("party.condition"))
+    rating = desk.ledger.state(PartyRating, season, organisation).rating
+    if rating and not desk.replays:  # conflicts must not block the replay of a stored certificate
+        rated_elsewhere = _conflicting_ratings(
+            desk, season, organisation, units, rating.level, rating.as_of
         )
         for unit, (home, level) in rated_elsewhere.items():
             says = both(
@@ -494,7 +530,7 @@ def certify_coverage(
 
     def decision(state: PartyRating) -> Event:
         event = state.certify_coverage(units, certified_by=certified_by, document=document)
-        if desk.mandate.dated and (first_rating := state.first_rated):
+        if desk.mandate.dated and (first_rating := state.first_rating_event):
             must_not_precede(desk.mandate.on, first_rating, field="on")
         return event
 
@@ -520,22 +556,26 @@ def cancel(
 ) -> Receipt:
     """Cancel a party organisation's current rating for the season."""
     return desk.on(PartyRating, season, organisation).decide(
-        lambda r: r.cancel(document=document, reason=reason),
+        lambda rating: rating.cancel(document=document, reason=reason),
     )
 
 
-def _rated_otherwise(
-    desk: Desk, rating: tuple[str, str], units: Collection[str], level: PartyLevel, as_of: date
+def _conflicting_ratings(
+    desk: Desk,
+    season: str,
+    organisation: str,
+    units: Collection[str],
+    level: PartyLevel,
+    as_of: date,
 ) -> dict[str, tuple[str, PartyLevel]]:
     """Find the units that already have a different rating through another party organisation.
 
-    `rating` is (season, organisation). The result maps each such unit to the other organisation's
-    name and rating level.
+    The result maps each such unit to the name and rating level of that "home" organisation.
     """
-    (season, organisation), other_ratings = rating, {}
+    other_ratings = {}
     organisations = desk.ledger.states(PartyOrganisation) if units else {}
     for unit in units:
-        if home := covered_elsewhere(organisations, organisation, unit, as_of, as_of):
+        if home := other_covering_organisation(organisations, organisation, unit, as_of, as_of):
             home_rating = desk.ledger.state(PartyRating, season, home).rating
             if home_rating and unit in home_rating.covers and home_rating.level != level:
                 other_ratings[unit] = organisations[home].name or home, home_rating.level
@@ -545,27 +585,30 @@ def _rated_otherwise(
 def _evaluator(
     desk: Desk, organisation: PartyOrganisation, body: str | None, stated_kind: Rater | None
 ) -> Rater | None:
-    """Return how the rating body is related to the party organisation it rates (B.III.1.2-2).
+    """Return how the rating `body` is related to the party organisation it rates (B.III.1.2-2).
 
-    None means unknown or irrelevant: an office's custom regulation requires at most that the rater
-    is a party committee. Adds a validation error if `stated_kind` contradicts the registers.
+    It matters because a regulation can demand that a party committee made the rating. None means
+    unknown or irrelevant. Adds a validation error if `stated_kind` contradicts the registers.
     """
     require_registered(desk, [body], "rated_by_body", "body")
     rules = desk.scope.rules
+    is_built_in_regulation = rules.is_shipped
     if body is None:
-        return stated_kind if rules.is_shipped else None
+        return stated_kind if is_built_in_regulation else None
     rating_body = desk.ledger.state(Body, body)
-    if not rules.is_shipped:
-        is_committee = rating_body.kind is BodyKind.PARTY_COMMITTEE
+    is_committee = rating_body.kind is BodyKind.PARTY_COMMITTEE
+    if not is_built_in_regulation:
+        # An office's own regulation requires at most that the rater is some party committee.
         return "OTHER" if rules.party_committee_rates and not is_committee else None
-    above = desk.ledger.state(Body, rating_body.under) if rating_body.under else None
+    parent_body = desk.ledger.state(Body, rating_body.under) if rating_body.under else None
     actual_kind = rater(
-        committee=rating_body.kind is BodyKind.PARTY_COMMITTEE,
-        under_committee=above is not None and above.kind is BodyKind.PARTY_COMMITTEE,
+        committee=is_committee,
+        under_committee=parent_body is not None and parent_body.kind is BodyKind.PARTY_COMMITTEE,
         manages=organisation.managed_by == body,
     )
+    is_unregistered = not rating_body.names  # that error is left to `require_registered`
     desk.faults.check(
-        not rating_body.names or stated_kind in {None, "OTHER", actual_kind},
+        is_unregistered or stated_kind in {None, "OTHER", actual_kind},
         both(
             f"theo sổ đăng ký, {body} là {ANY_RATERS[actual_kind]}",
             f"The register gives {body} as a rater of the kind {actual_kind}.",

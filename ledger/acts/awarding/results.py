@@ -11,14 +11,14 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import registered_units
-from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.lookups import check_registered_units
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import NeededWhen, Paper
 from ledger.acts.rights import REGISTRY
 from ledger.acts.scope import resolve
 from ledger.aggregates.results import (
-    KeptResult,
     KindOfResult,
+    ResultEntry,
     ResultKind,
     ResultMeant,
     ResultName,
@@ -26,7 +26,7 @@ from ledger.aggregates.results import (
     ResultYear,
     UnitResults,
     YearOfResult,
-    same_name,
+    is_same_result_name,
 )
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act, Receipt
@@ -60,7 +60,7 @@ class DecidedInSeason(Refused):
         self.season = season
 
 
-class ResultList:
+class ResultValidator:
     """Validates a list of results, each against the ledger and the rows before it."""
 
     def __init__(self, ledger: Ledger, on: date) -> None:
@@ -70,7 +70,7 @@ class ResultList:
         self._rules: dict[ResultYear, Regulation] = {}
         self.states: dict[str, UnitResults] = {}
 
-    def take(
+    def add_row(
         self,
         unit: str,
         year_text: str,
@@ -79,30 +79,36 @@ class ResultList:
         paper: DocumentRef | None,
     ) -> ResultRecorded | None:
         """Return the event for one row, or None for a duplicate. Raises `Refused` if invalid."""
-        year, regulations = ResultYear.read(year_text), self._ledger.regulations
+        year, regulations = ResultYear.parse(year_text), self._ledger.regulations
         for entry in self._seasons.get(unit, ()):
             if entry.year == year:
-                rules = regulations.of(entry.season, entry.season.within(date.max))
-                if _decides(rules, kind, name):
+                rules = regulations.for_season(entry.season, entry.season.clamp_date(date.max))
+                if _is_decided_in_season(rules, kind, name):
                     raise DecidedInSeason(entry.season)
         if unit not in self.states:
             self.states[unit] = self._ledger.state(UnitResults, unit)
-        if (state := self.states[unit]).has(year, kind, name):
+        if (state := self.states[unit]).has_result(year, kind, name):
             return None
         if year not in self._rules:
             self._rules[year] = regulations.nearest(None, year.ends_on)
-        code = _code(self._rules[year], kind, name)
+        code = _result_code(self._rules[year], kind, name)
         event = state.record(year, kind, name, document=paper, on=self._on, code=code)
-        self.states[unit] = state.but(kept=(*state.kept, KeptResult(event)))
+        self.states[unit] = state.but(kept=(*state.kept, ResultEntry(event)))
         return event
 
 
-def _decides(rules: Regulation, kind: ResultKind, name: str | None) -> bool:
+def _is_decided_in_season(rules: Regulation, kind: ResultKind, name: str | None) -> bool:
     """Return whether a season under a regulation decides such a result."""
-    has = {"GRADE": rules.grades, "PARTY_RATING": rules.party_levels, "NOTHING": rules.awards}
+    defined_results = {
+        "GRADE": rules.grades,
+        "PARTY_RATING": rules.party_levels,
+        "NOTHING": rules.awards,
+    }
     if kind != "AWARD":
-        return bool(has[kind])
-    return bool(_code(rules, kind, name)) or any(_may_mean(a.name, name) for a in rules.awards)
+        return bool(defined_results[kind])
+    return bool(_result_code(rules, kind, name)) or any(
+        _may_mean(award.name, name) for award in rules.awards
+    )
 
 
 def _may_mean(award: str, name: str | None) -> bool:
@@ -115,10 +121,10 @@ def _may_mean(award: str, name: str | None) -> bool:
     """
     bare, _, grantor = award.partition(" của ")
     begins = " ".join((name or "").split()[: len(award.split())])
-    return bool(grantor) and (same_name(bare, name) or same_name(award, begins))
+    return bool(grantor) and (is_same_result_name(bare, name) or is_same_result_name(award, begins))
 
 
-def _code(rules: Regulation, kind: ResultKind, name: str | None) -> str | None:
+def _result_code(rules: Regulation, kind: ResultKind, name: str | None) -> str | None:
     """Return the code of a result, if the regulation has one of that name."""
     names: Mapping[str, list[tuple[str, str]]] = {
         "AWARD": [
@@ -129,7 +135,9 @@ def _code(rules: Regulation, kind: ResultKind, name: str | None) -> str | None:
         "GRADE": [(grade.code, grade.name) for grade in rules.grades],
         "PARTY_RATING": [*PARTY_LEVELS.items()],
     }
-    return next((code for code, label in names.get(kind, ()) if same_name(label, name)), None)
+    return next(
+        (code for code, label in names.get(kind, ()) if is_same_result_name(label, name)), None
+    )
 
 
 @act(
@@ -154,15 +162,15 @@ def record(
     listing: Listing | None = None,
 ) -> Receipt:
     """Record results from papers, all of them or none; one that is known already is skipped."""
-    registered_units(desk, [line.unit for line in lines], "lines")
-    _expect_own(desk, (line.unit for line in lines))
-    result_list = ResultList(desk.ledger, desk.mandate.on)
+    check_registered_units(desk, [line.unit for line in lines], "lines")
+    _require_own_council(desk, (line.unit for line in lines))
+    result_list = ResultValidator(desk.ledger, desk.mandate.on)
     acts: list[Act[UnitResults]] = []
     duplicate_lines: list[str] = []
     for index, line in enumerate(lines):
         paper = line.document or (None if line.kind == "NOTHING" else document)
         with desk.faults.at("lines", index):
-            if event := result_list.take(line.unit, line.year, line.kind, line.name, paper):
+            if event := result_list.add_row(line.unit, line.year, line.kind, line.name, paper):
                 acts.append(_recording(event.model_copy(update={"listing": listing})))
             else:
                 duplicate_lines.append(str(index + 1))
@@ -172,15 +180,11 @@ def record(
     receipt = desk.record(
         acts, relies_on={s.stream: s.version for s in result_list.states.values()}
     )
-    notices = (
-        (f"không ghi lại dòng {', '.join(duplicate_lines)}: sổ đã có kết quả đó",)
-        if duplicate_lines
-        else ()
-    )
-    return receipt._replace(notices=notices)
+    says = f"không ghi lại dòng {', '.join(duplicate_lines)}: sổ đã có kết quả đó"
+    return receipt._replace(notices=(says,) if duplicate_lines else ())
 
 
-def _expect_own(desk: Desk, units: Iterable[str]) -> None:
+def _require_own_council(desk: Desk, units: Iterable[str]) -> None:
     """Raise `NotAllowed` if a unit belongs to a council whose secretariat is not the author."""
     ledger, on = desk.ledger, desk.mandate.on
     standing = standing_bodies(ledger, on)
@@ -207,10 +211,10 @@ def cancel(
     desk: Desk, *, result: ResultMeant, document: Paper = None, reason: ReasonText | None = None
 ) -> Receipt:
     """Record that a paper cancelled a result; it stays visible."""
-    events = [r for r in desk.ledger.journal.chosen([result]) if UnitResults.owns(r.stream)]
+    events = [r for r in desk.ledger.journal.events_at([result]) if UnitResults.owns(r.stream)]
     if not events:
         raise Refused(f"sự kiện số {result} không ghi thành tích nào", field="result")
-    _expect_own(desk, [events[0].stream.partition("/")[2]])
+    _require_own_council(desk, [events[0].stream.partition("/")[2]])
     return desk.decide(
         UnitResults, events[0].stream, lambda s: s.cancel(result, document=document, reason=reason)
     )

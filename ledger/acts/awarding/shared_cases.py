@@ -11,14 +11,14 @@ from collections.abc import Callable, Mapping, Sequence
 from operator import attrgetter
 
 from ledger.acts.act import Desk
-from ledger.acts.scoring.recomputing import versions
+from ledger.acts.scoring.recomputing import stream_versions
 from ledger.aggregates.conduct import (
     Conduct,
     ConductAttributed,
     DisciplineRecorded,
     ProsecutionRecorded,
 )
-from ledger.aggregates.paper import same_paper
+from ledger.aggregates.document_register import is_same_document
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, Event, standing, voided
 from ledger.kernel.refusals import Refused
@@ -27,7 +27,7 @@ Records = Mapping[str, Sequence[AnyRecorded]]
 """The histories of conduct records by stream, the one named by the act first."""
 
 
-def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
+def records_sharing_case(desk: Desk, season: str, unit: str, code: str) -> Records:
     """Return a unit's record, and every other that has or ever had its case."""
     own_stream = Conduct.stream_id(season, unit)
     streams = {own_stream, *desk.ledger.journal.streams(Conduct.stream_prefix(season))}
@@ -40,32 +40,31 @@ def records_of(desk: Desk, season: str, unit: str, code: str) -> Records:
                 links.append({stream, *(Conduct.stream_id(season, other) for other in units)})
     # Follow the attributions transitively: a case can pass from unit to unit.
     linked_streams = {own_stream}
-    while (
-        new_streams := set[str]().union(*(link for link in links if link & linked_streams))
-        - linked_streams
-    ):
-        linked_streams |= new_streams
+    while new_links := [link for link in links if link & linked_streams and link - linked_streams]:
+        linked_streams.update(*new_links)
     others = sorted(linked_streams - {own_stream})
     return {stream: histories.get(stream, ()) for stream in (own_stream, *others)}
 
 
 def has_case(record: Sequence[AnyRecorded], code: str, own_record: Sequence[AnyRecorded]) -> bool:
     """Return whether `code` denotes the same case on `record` as it does on `own_record`."""
-    other_start, own_start = (_beginning(standing(r), code) for r in (record, own_record))
+    other_start, own_start = (_opening_event(standing(r), code) for r in (record, own_record))
     return (
-        other_start is not None and own_start is not None and _began_alike(other_start, own_start)
+        other_start is not None
+        and own_start is not None
+        and _is_same_opening(other_start, own_start)
     )
 
 
-def on_case(
+def record_on_shared_case(
     desk: Desk, season: str, unit: str, code: str, decision: Callable[[Conduct], Event]
 ) -> Receipt:
     """Record a decision on a case on the unit's record, and on every other that has the case.
 
     Records on which nothing is left to decide are skipped.
     """
-    records = records_of(desk, season, unit, code)
-    return desk.record(acts_on_records(records, code, decision), relies_on=versions(records))
+    records = records_sharing_case(desk, season, unit, code)
+    return desk.record(acts_on_records(records, code, decision), relies_on=stream_versions(records))
 
 
 def acts_on_records(
@@ -81,7 +80,7 @@ def acts_on_records(
     return [Act(Conduct, own_stream, decision), *follow]
 
 
-def falls_with(position: int, records: Records) -> dict[str, list[int]]:
+def counterparts_to_void(position: int, records: Records) -> dict[str, list[int]]:
     """Return, by record, the positions to void along with an event of the first record.
 
     That is the same event of the case on the other records. For an attribution or a declaration of
@@ -89,19 +88,19 @@ def falls_with(position: int, records: Records) -> dict[str, list[int]]:
     """
     own_stream = next(iter(records))
     target = next(recorded for recorded in records[own_stream] if recorded.position == position)
-    one_act = isinstance(target.facts, ConductAttributed | EnteredInError)
+    includes_caused_events = isinstance(target.facts, ConductAttributed | EnteredInError)
     positions: dict[str, list[int]] = {}
     for stream, history in records.items():
         void_positions = voided(history) | {position}
-        if stream == own_stream and not one_act:
+        if stream == own_stream and not includes_caused_events:
             continue
-        fallen = [
+        counterparts = [
             event.position
             for event in history
             if event.position not in void_positions and _is_counterpart(event, target)
         ]
-        if fallen:
-            positions[stream] = fallen
+        if counterparts:
+            positions[stream] = counterparts
     return positions
 
 
@@ -119,25 +118,26 @@ def catch_up_acts(
     first record has gained meanwhile: events that are void there become void here, and the case
     counts for the same unit. If the record of that unit has no valid copy, it gets a new one.
     """
+    # `standing` keeps the valid events; here, those that stay valid after the declaration.
     after = {s: standing(history, voided_positions.get(s, ())) for s, history in records.items()}
-    lacking: dict[str, list[Event]] = {}
+    missed_events: dict[str, list[Event]] = {}
     for stream in voided_positions:
-        began = _beginning(after[stream], code)
-        if began is None or began.causation is None or began in standing(records[stream]):
+        opening = _opening_event(after[stream], code)
+        if opening is None or opening.causation is None or opening in standing(records[stream]):
             continue
-        first = after[_origin_stream(records, began)]
-        lacking[stream] = _difference(desk, code, began, first, after[stream], reason)
+        first = after[_origin_stream(records, opening)]
+        missed_events[stream] = _catch_up_events(desk, code, opening, first, after[stream], reason)
     for stream in voided_positions:
-        began = _beginning(after[stream], code)
-        last = _attribution(after[stream], code)
-        if began is None or last is None or stream != _origin_stream(records, began):
+        opening = _opening_event(after[stream], code)
+        last = _last_attribution(after[stream], code)
+        if opening is None or last is None or stream != _origin_stream(records, opening):
             continue
         target_stream = stream.rpartition("/")[0] + f"/{last.facts.after}"
-        if target_stream in records and _beginning(after[target_stream], code) is None:
-            lacking[target_stream] = _full_facts(desk, _case_events(after[stream], code))
+        if target_stream in records and _opening_event(after[target_stream], code) is None:
+            missed_events[target_stream] = _full_facts(desk, case_events(after[stream], code))
     return [
         Act(Chronicle, stream, _fixed_decision(events), caused_by=0)
-        for stream, events in lacking.items()
+        for stream, events in missed_events.items()
         if events
     ]
 
@@ -150,10 +150,10 @@ def _origin_stream(records: Records, began: AnyRecorded) -> str:
 
 def _full_facts(desk: Desk, events: Sequence[AnyRecorded]) -> list[Event]:
     """Return the facts of events with their erasable parts."""
-    return [r.facts for r in desk.ledger.journal.chosen([r.position for r in events])]
+    return [r.facts for r in desk.ledger.journal.events_at([r.position for r in events])]
 
 
-def _difference(
+def _catch_up_events(
     desk: Desk,
     code: str,
     began: AnyRecorded,
@@ -162,34 +162,39 @@ def _difference(
     reason: str | None,
 ) -> list[Event]:
     """Return the events that a copy needs to agree with the first record."""
-    origin = _beginning(source, code)
+    origin = _opening_event(source, code)
     same_case = origin is not None and origin.facts == began.facts
-    source_events = _case_events(source, code) if same_case else []
-    copy_events = _case_events(copy, code)
-    void = [event for event in copy_events if event.facts not in [t.facts for t in source_events]]
-    missing = [
-        event for event in source_events if event.facts not in [h.facts for h in copy_events]
-    ]
+    source_events = case_events(source, code) if same_case else []
+    copy_events = case_events(copy, code)
+    source_facts = [event.facts for event in source_events]
+    copy_facts = [event.facts for event in copy_events]
+    void = [event for event in copy_events if event.facts not in source_facts]
+    missing = [event for event in source_events if event.facts not in copy_facts]
     events: list[Event] = [
         EnteredInError(position=event.position, units=event.facts.concerns(), reason=reason)
         for event in void
     ]
     events += _full_facts(desk, missing)
-    last, now = _attribution(source, code), _attribution(copy, code)
-    counts_for = now.facts.after if now else began.stream.split("/")[2]
-    if same_case and last and last.facts.after != counts_for:
-        (attribution,) = _full_facts(desk, [last])
+    source_attribution, copy_attribution = (
+        _last_attribution(source, code),
+        _last_attribution(copy, code),
+    )
+    # An attribution moves a case from the unit `before` to the unit `after`. Without one, the case
+    # counts for the unit in the stream's id.
+    counts_for = copy_attribution.facts.after if copy_attribution else began.stream.split("/")[2]
+    if same_case and source_attribution and source_attribution.facts.after != counts_for:
+        (attribution,) = _full_facts(desk, [source_attribution])
         events.append(attribution.model_copy(update={"before": counts_for}))
     return events
 
 
-def _case_events(record: Sequence[AnyRecorded], code: str) -> list[AnyRecorded]:
+def case_events(record: Sequence[AnyRecorded], code: str) -> list[AnyRecorded]:
     """Return the events of a case on a record, without the attributions."""
     of_code = [r for r in record if getattr(r.facts, "code", None) == code]
     return [r for r in of_code if not isinstance(r.facts, ConductAttributed)]
 
 
-def _attribution(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
+def _last_attribution(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
     """Return the last attribution of a case on a record."""
     for recorded in reversed(record):
         if isinstance(recorded.facts, ConductAttributed) and recorded.facts.code == code:
@@ -201,7 +206,7 @@ def _fixed_decision(events: Sequence[Event]) -> Callable[[Chronicle], Sequence[E
     return lambda _: events
 
 
-def case_meant(desk: Desk, event: AnyRecorded) -> str | None:
+def case_code_of(desk: Desk, event: AnyRecorded) -> str | None:
     """Return the code of the case that an event, or a declaration of error about it, concerns."""
     while isinstance(event.facts, EnteredInError):
         event = desk.ledger.journal.at(event.facts.position)
@@ -210,14 +215,14 @@ def case_meant(desk: Desk, event: AnyRecorded) -> str | None:
 
 
 def _is_counterpart(recorded: AnyRecorded, target: AnyRecorded) -> bool:
-    """Return whether `recorded` must be voided with `target`; see `falls_with`."""
+    """Return whether `recorded` must be voided with `target`; see `counterparts_to_void`."""
     if isinstance(target.facts, ConductAttributed | EnteredInError):
         first = target.causation or target.position
         return first in {recorded.position, recorded.causation}
     return bool(recorded.facts == target.facts)
 
 
-def _beginning(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
+def _opening_event(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
     """Return the event that put a case on a record; `record` holds the valid events only."""
     for recorded in reversed(record):
         facts = recorded.facts
@@ -226,9 +231,13 @@ def _beginning(record: Sequence[AnyRecorded], code: str) -> AnyRecorded | None:
     return None
 
 
-def _began_alike(event: AnyRecorded, other: AnyRecorded) -> bool:
-    mine, its = event.facts.document, other.facts.document
-    return event.topic == other.topic and (same_paper(mine, its) if mine and its else mine is its)
+def _is_same_opening(event: AnyRecorded, other: AnyRecorded) -> bool:
+    if event.topic != other.topic:
+        return False
+    document, other_document = event.facts.document, other.facts.document
+    if document and other_document:
+        return is_same_document(document, other_document)
+    return document is other_document
 
 
 def _is_accepted(decision: Callable[[Conduct], Event], record: Conduct) -> bool:

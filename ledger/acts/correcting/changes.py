@@ -11,13 +11,13 @@ from typing import Any, cast
 
 from pydantic import BaseModel
 
-from ledger.acts.correcting.replaying import differing
+from ledger.acts.correcting.replaying import differing_fields
 from ledger.aggregates.award.wording import EventOnAwards
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, Event, viet_stream
-from ledger.kernel.fields import EVENT, STREAM, fields_with, words_of
+from ledger.kernel.fields import EVENT, STREAM, caption_of, fields_with
 from ledger.kernel.values import DocumentRef, viet, viet_day, viet_whole
 
 _DERIVED_FIELDS = frozenset(
@@ -37,7 +37,7 @@ _DERIVED_FIELDS = frozenset(
 _AMOUNT_FIELDS = frozenset({"after", "amount", "included"})
 
 
-def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
+def describe_changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
     """Return Vietnamese phrases for how a corrected event differs from the one it replaces.
 
     `wrong` is None if the earlier entry omitted the event.
@@ -53,7 +53,7 @@ def changes(wrong: AnyRecorded | None, right: AnyRecorded) -> tuple[str, ...]:
             for event in (wrong, right)
         )
         phrases.append(f"{old_author} thành {new_author}")
-    names = differing(wrong.facts, right.facts)
+    names = differing_fields(wrong.facts, right.facts)
     old, new = _describe_amount(wrong.facts), _describe_amount(right.facts)
     if old and new and old != new and _AMOUNT_FIELDS.intersection(names):
         phrases.append(f"{old} thành {new}")
@@ -82,9 +82,13 @@ def _describe_amount(facts: BaseModel) -> str:
     """Describe in Vietnamese the points deducted or restored for a reprimand; else return ""."""
     if isinstance(facts, ReprimandReversed):
         return f"trả lại {viet_whole(facts.after - facts.before)}"
-    if not isinstance(facts, ReprimandApplied) or facts.size is None or facts.size < 0:
+    if (
+        not isinstance(facts, ReprimandApplied)
+        or facts.intended_deduction is None
+        or facts.intended_deduction < 0
+    ):
         return ""
-    size = viet_whole(facts.size)
+    size = viet_whole(facts.intended_deduction)
     return f"đã trừ {size} từ trước" if facts.included else f"trừ {size}"
 
 
@@ -94,17 +98,21 @@ def _field_changes(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[st
     before, after = getattr(wrong, name), getattr(right, name)
     if before == after or name in _DERIVED_FIELDS:
         return
-    words = words_of(model.model_fields[name])
+    words = caption_of(model.model_fields[name])
     label = words.label[:1].lower() + words.label[1:] if words else "nội dung"
-    rows = [
-        *zip_longest(*(side if isinstance(side, tuple) else (side,) for side in (before, after)))
-    ]
+    old_cells = before if isinstance(before, tuple) else (before,)
+    new_cells = after if isinstance(after, tuple) else (after,)
+    rows = [*zip_longest(old_cells, new_cells)]
     if name == "assumed" and isinstance(wrong, Event) and isinstance(right, Event):
         yield from (
-            f"nay có ghi {detail}" for detail in wrong.unstated if detail not in right.unstated
+            f"nay có ghi {detail}"
+            for detail in wrong.assumed_labels
+            if detail not in right.assumed_labels
         )
         yield from (
-            f"không còn ghi {detail}" for detail in right.unstated if detail not in wrong.unstated
+            f"không còn ghi {detail}"
+            for detail in right.assumed_labels
+            if detail not in wrong.assumed_labels
         )
     elif name in (*getattr(right, "erasable", ()), *fields_with(model, EVENT)):
         yield label
@@ -112,7 +120,7 @@ def _field_changes(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[st
         for old, new in _pair_by_code(before, after) or rows:
             yield from _row_changes(old, new, label)
     elif name == "level" and isinstance(right, EventOnAwards) and before and after:
-        yield f"{right.said.award(before)} thành {right.said.award(after)}"
+        yield f"{right.display_names.award(before)} thành {right.display_names.award(after)}"
     elif isinstance(after, bool):
         yield (
             f"«{label}»: {_format_value(before, model, name)} "
@@ -125,9 +133,8 @@ def _field_changes(wrong: BaseModel, right: BaseModel, name: str) -> Iterator[st
 
 def _pair_by_code(before: Any, after: Any) -> list[tuple[Any, Any]]:  # noqa: ANN401 — any field
     """Pair the old and new reprimands of a batch by code; empty for any other field."""
-    if not (
-        type(before) is type(after) is tuple and isinstance((*before, *after)[0], ReprimandDocument)
-    ):
+    are_tuples = type(before) is tuple and type(after) is tuple
+    if not (are_tuples and isinstance((*before, *after)[0], ReprimandDocument)):
         return []
     old, new = ({reprimand.code: reprimand for reprimand in rows} for rows in (before, after))
     return [(old.get(code), new.get(code)) for code in old | new]

@@ -15,24 +15,25 @@ from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.ledger import Ledger
-from ledger.questions.inspecting.corrected import copies_from
+from ledger.questions.inspecting.corrections import copies_from
 
 
 def with_copies(ledger: Ledger, positions: Sequence[int]) -> list[AnyRecorded]:
     """Return the events at `positions` and, transitively, all that hold copies of their texts."""
+    # For each event that a correction recorded: its position and those of its earlier versions.
     version_sets = [
         {event.position, *event.corrects.replaced}
         for event in copies_from(ledger, 1)
         if event.corrects
     ]
     events = dict[int, AnyRecorded]()
-    new = ledger.journal.chosen(positions)
+    new = ledger.journal.events_at(positions)
     while new:
         events |= {event.position: event for event in new}
         pairs = [*_with_related_events(ledger, new)]
         for event_versions in version_sets:
             pairs += (
-                (event, ledger.journal.chosen([*event_versions]))
+                (event, ledger.journal.events_at([*event_versions]))
                 for event in new
                 if event.position in event_versions
             )
@@ -46,7 +47,7 @@ def with_copies(ledger: Ledger, positions: Sequence[int]) -> list[AnyRecorded]:
     return [*events.values()]
 
 
-def missed_copies(ledger: Ledger, going: Sequence[int] = ()) -> Iterator[str]:
+def missed_copy_warnings(ledger: Ledger, going: Sequence[int] = ()) -> Iterator[str]:
     """Yield Vietnamese warnings about events that may still hold a copy of an erased text.
 
     This concerns erasure orders that did not cover copies. The erased text cannot be compared
@@ -55,7 +56,7 @@ def missed_copies(ledger: Ledger, going: Sequence[int] = ()) -> Iterator[str]:
     """
     registers = ledger.journal.below(ErasureRegister.stream_prefix())
     orders = (event.facts for history in registers.values() for event in history)
-    erased_events = ledger.journal.chosen(
+    erased_events = ledger.journal.events_at(
         [position for order in orders if not order.with_copies for position in order.positions]
     )
     for event, others in _with_related_events(ledger, erased_events):
@@ -71,12 +72,10 @@ def missed_copies(ledger: Ledger, going: Sequence[int] = ()) -> Iterator[str]:
 def _with_related_events(
     ledger: Ledger, events: Sequence[AnyRecorded]
 ) -> Iterator[tuple[AnyRecorded, list[AnyRecorded]]]:
-    """Yield each event with the events that may share its text: its entry's, and repetitions."""
+    """Yield each event with those that may share its text: of its entry, or its repetitions."""
     journal = ledger.journal
-    acts = {
-        act: journal.with_its_act(event)
-        for act, event in {event.act: event for event in events}.items()
-    }
+    event_by_act = {event.act: event for event in events}
+    acts = {act: journal.with_its_act(event) for act, event in event_by_act.items()}
     below = cache(
         lambda prefix: [event for history in journal.below(prefix).values() for event in history]
     )
@@ -84,27 +83,24 @@ def _with_related_events(
         others = [other for other in acts[event.act] if _entry_key(other) == _entry_key(event)]
         if Conduct.owns(event.stream) or type(event.facts) is CriterionMarkedNotApplicable:
             near = below(event.stream.rpartition("/")[0] + "/")
-            others += journal.chosen(
+            others += journal.events_at(
                 [
                     other.position
                     for other in near
                     if _repetition_key(other) == _repetition_key(event)
                 ]
             )
-        yield (
-            event,
-            [
-                *{
-                    other.position: other for other in others if not NameRegister.owns(other.stream)
-                }.values()
-            ],
-        )
+        by_position = {
+            other.position: other for other in others if not NameRegister.owns(other.stream)
+        }
+        yield event, [*by_position.values()]
 
 
 def _entry_key(event: AnyRecorded) -> object:
-    """Return a key that splits a transaction into its separately typed entries.
+    """Return a key that splits a transaction into entries, which people typed in separately.
 
     Each self-score is an entry, and so is each earlier command that a correction replayed.
+    An erasure looks for copies of a text among the events of the same entry.
     """
     if type(event.facts) is SelfScoreSubmitted:
         return event.stream

@@ -1,12 +1,18 @@
-"""Find a person's name in the `desk` tables (drafts, letters), and report what erasing it does.
+"""Find a person's name in the web app's working data, and report what erasing it would change.
 
-The database itself erases, in the transaction of the act (`desk.name_erased`). It also has the one
-rule for whether a text names somebody (`desk.names_in`).
+Erasing a name clears the fields that contain it, and renames attached files. It deletes the
+person's own drafts, drafts about the person, unsent emails with the name, and all spreadsheets that
+wait to be read. A database trigger does that (`desk.name_erased`), in the command's transaction.
 
-The whole name is matched in any case, and also without marks or spaces, as in file names. A longer
-name counts as another person's if the register has it, or if it fills a field by itself. Fields
-with the name are cleared, and attached files are renamed. The person's own drafts, drafts about the
-person, waiting letters with the name and all spreadsheets that wait to be read are deleted.
+The data is outside the journal, in the SQL schema `desk`:
+
+- `forms`: drafts of a command (`act`) by an organisation (`body`); `typed` is [field, value] pairs.
+- `saves`: the values `typed` into each field of a shared draft, at its save number `n`.
+- `papers`, `letters`, `office_files`: generated documents, emails and uploaded spreadsheets.
+
+The SQL function `desk.names_in(text, name)` matches the whole name in any case, and also without
+diacritics or spaces, as in file names. A longer name counts as another person's if the register has
+it, or if it fills a field by itself.
 """
 
 from collections.abc import Iterator
@@ -19,6 +25,8 @@ from ledger.questions.organising.directory import names_now
 ERASED = "_erased:"
 """The prefix of a field name in `desk.saves` which records that an erasure emptied the field."""
 
+# Adds an empty save named `ERASED` + field for each saved field (`s`) in which a value (`one`) has
+# a present or earlier name of the person (`held`), or is the person's id in a `person` field.
 _MARK_ERASED_FIELDS = """
     insert into desk.saves (form, n, field, typed, page, person)
     select distinct s.form, (select max(n) + 1 from desk.saves where form = s.form),
@@ -31,6 +39,8 @@ _MARK_ERASED_FIELDS = """
                        or s.field ~ '(^|[.])person$' and one = held.person)
         on conflict do nothing
 """
+# In unsubmitted drafts of a meeting, empties `X.title` where `X.member` is the person and the title
+# is the one in the register of names (`held`). `->> 0` is a field's name, and `->> 1` its value.
 _CLEAR_MEMBER_TITLES = """
     with cleared as (
         select id, jsonb_agg(
@@ -47,6 +57,9 @@ _CLEAR_MEMBER_TITLES = """
     update desk.forms set typed = cleared.typed, version = version + 1 from cleared
      where forms.id = cleared.id and forms.typed <> cleared.typed
 """
+# Returns rows of (key of `_EFFECT_MESSAGES`, organisation, command, count); '' where none applies.
+# `desk.cleared` is the JSON without the fields that have the name, `desk.goes_with` is whether a
+# draft (`f`) is deleted with the person, and an email whose `ended` is null is still unsent.
 _COUNT_AFFECTED = """
     select 'letterhead', office, '', count(*) from desk.letterheads
      where desk.cleared(settings, %(name)s) <> settings group by office
@@ -82,6 +95,8 @@ _EFFECT_MESSAGES = {
     "letter": "{n} thư chưa gửi bị xóa",
     "table": "{n} bảng tính đang chờ nạp bị xóa, vì có thể có tên này; cần thì gửi lại",
 }
+"""In order: fields are emptied in a letterhead, in generated documents and in a draft; attached
+files are renamed; and drafts, unsent emails and waiting spreadsheets are deleted."""
 
 
 def earlier_names(ledger: Ledger, council: str, person: str) -> list[str]:
@@ -96,13 +111,13 @@ def mail_addresses(ledger: Ledger, person: str) -> list[str]:
     return ledger.column(query, (person,))
 
 
-def names_in(ledger: Ledger, text: str, name: str) -> bool:
+def contains_name(ledger: Ledger, text: str, name: str) -> bool:
     """Return whether a text contains a whole name, ignoring case and diacritics."""
     [(has_name,)] = ledger.rows("select desk.names_in(%s, %s)", (text, name))
     return bool(has_name)
 
 
-def marking_fields(council: str, person: str) -> Write:
+def mark_fields_write(council: str, person: str) -> Write:
     """Return the SQL that marks the fields of shared forms which an erasure is about to empty.
 
     The marks stop a form that is still open in a browser from saving the name again.
@@ -110,7 +125,7 @@ def marking_fields(council: str, person: str) -> Write:
     return _MARK_ERASED_FIELDS, (ERASED, council, person)
 
 
-def clearing_titles(council: str, person: str) -> Write:
+def clear_titles_write(council: str, person: str) -> Write:
     """Return the statement that empties a member's title on forms; it runs before the erasure."""
     return _CLEAR_MEMBER_TITLES, (council, person)
 
@@ -118,10 +133,10 @@ def clearing_titles(council: str, person: str) -> Write:
 def erasure_effects(ledger: Ledger, person: str, name: str) -> Iterator[str]:
     """Yield in Vietnamese how erasing a name changes the `desk` tables, without quoting it."""
     rows = ledger.rows(_COUNT_AFFECTED, {"person": person, "name": name})
-    offices = names_now(ledger)
-    for kind, office, act, count in rows:
+    office_names = names_now(ledger)
+    for kind, office, command, count in rows:
         if count:
-            says = TABLE[act].says if act in TABLE else act
+            command_title = TABLE[command].says if command in TABLE else command
             yield _EFFECT_MESSAGES[kind].format(
-                n=count, office=offices.get(office, office), act=says
+                n=count, office=office_names.get(office, office), act=command_title
             )

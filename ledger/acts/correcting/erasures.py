@@ -1,17 +1,17 @@
-"""The act that orders the erasable parts of events to be erased by law (xóa theo luật)."""
+"""The command that erases events' free text and personal references by law (xóa theo luật)."""
 
 from typing import Annotated
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.correcting.copied_texts import missed_copies, with_copies
-from ledger.acts.needed import Needed, Paper
+from ledger.acts.correcting.copied_texts import missed_copy_warnings, with_copies
 from ledger.acts.offering import Offering
 from ledger.acts.policy import TABLE, require
+from ledger.acts.required_fields import Needed, Paper
 from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.acts.scope import scope_of
-from ledger.acts.scoring.recomputing import versions
+from ledger.acts.scoring.recomputing import stream_versions
 from ledger.aggregates.erasure_register import Approver, ErasedAt, ErasureRegister
 from ledger.aggregates.name_register import NameRegister
 from ledger.journal.journal import Act, Receipt
@@ -20,7 +20,7 @@ from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.terms import CouncilCode, LegalBasis
 from ledger.questions.inspecting.withheld_files import files_cited
 
-APPROVES = (COUNCIL, STANDING_BODY, INSPECTOR)
+APPROVER_RIGHTS = (COUNCIL, STANDING_BODY, INSPECTOR)
 """The roles in which a second person may approve an order."""
 _DELETE_CORRECTION_DRAFTS = """
     delete from desk.forms where recorded is null and exists (
@@ -56,17 +56,17 @@ def order_erasure(
     council, of its standing body, or as an inspector. From then on, only inspectors get the files
     that these events cite; the receipt names them.
     """
-    desk.faults.once(map(str, positions), field="positions")
+    desk.faults.check_unique(map(str, positions), field="positions")
     ledger, on = desk.ledger, desk.mandate.on
     streams = sorted({r.stream for r in with_copies(ledger, positions)})
     # A concurrent command may be copying the texts, so search again after reading the versions.
-    read_versions = versions(ledger.journal.histories(streams))
+    read_versions = stream_versions(ledger.journal.histories(streams))
     copies = [r for r in with_copies(ledger, positions) if r.position not in positions]
     own_copies = [r.position for r in copies if scope_of(ledger, r, on).council in {None, council}]
     positions = (*positions, *own_copies)
     erasable, units = _check_positions(desk, council, positions)
     if approver is not None:
-        _must_approve(desk, approver)
+        _check_approver(desk, approver)
     order = Act(
         ErasureRegister,
         ErasureRegister.stream_id(council),
@@ -91,18 +91,23 @@ def order_erasure(
     )
     notices += (
         f"từ nay chỉ thanh tra mở được tệp của «{title}», mã SHA-256 {file}"
-        for file, title in files_cited(ledger, ledger.journal.chosen(positions)).items()
+        for file, title in files_cited(ledger, ledger.journal.events_at(positions)).items()
     )
-    return receipt._replace(notices=(*receipt.notices, *notices, *missed_copies(ledger, positions)))
+    return receipt._replace(
+        notices=(*receipt.notices, *notices, *missed_copy_warnings(ledger, positions))
+    )
 
 
 def _check_positions(
     desk: Desk, council: str, positions: tuple[int, ...]
 ) -> tuple[frozenset[int], tuple[str, ...]]:
-    """Return which of the positions have an erasable part, and the units that they concern."""
+    """Return the positions that have an erasable part, and the units that any event concerns.
+
+    Adds an error for each event of another council or of the register of names.
+    """
     erasable: set[int] = set()
     units: set[str] = set()
-    for recorded in desk.ledger.journal.chosen(positions):
+    for recorded in desk.ledger.journal.events_at(positions):
         path = ("positions", positions.index(recorded.position))
         scope = scope_of(desk.ledger, recorded, desk.mandate.on)
         if scope.council not in {None, council}:
@@ -114,17 +119,17 @@ def _check_positions(
                 f"«{TABLE['person.erase'].says}», còn mã người phải giữ để đối chiếu kho tên"
             )
             desk.faults.add(Refused(says, path=path))
-        if recorded.commitment is not None:
+        if recorded.commitment is not None:  # the hash of its erasable part, if it has one
             erasable.add(recorded.position)
         units |= {*recorded.facts.concerns(), *([scope.unit] if scope.unit else [])}
     return frozenset(erasable), tuple(sorted(units))
 
 
-def _must_approve(desk: Desk, approver: Actor) -> None:
-    """Add a validation error unless the approver holds a role of `APPROVES` on that day."""
+def _check_approver(desk: Desk, approver: Actor) -> None:
+    """Add a validation error unless the approver holds a role of `APPROVER_RIGHTS` on that day."""
     says, on = "Phê duyệt việc xóa theo luật", desk.mandate.on
     try:
-        require(desk.ledger, says, None, APPROVES, approver, on, desk.scope)
+        require(desk.ledger, says, None, APPROVER_RIGHTS, approver, on, desk.scope)
     except NotAllowed as not_allowed:
         add = "chưa có ai thì người quản trị «Thêm người» với một trong các vai trò đó"
         desk.faults.add(Refused(f"{not_allowed.says}; {add}", field="approver"))

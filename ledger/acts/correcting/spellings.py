@@ -1,9 +1,12 @@
-"""The act that corrects a misspelt name (sửa tên viết sai): from its beginning, without a paper."""
+"""The command that corrects a misspelt name (sửa tên viết sai), retroactively.
+
+It needs no source document, and applies from the day on which the name took effect.
+"""
 
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.needed import Reason
+from ledger.acts.required_fields import Reason
 from ledger.acts.rights import COUNCIL, RECORDER, REGISTRY
 from ledger.journal.journal import Receipt
 from ledger.kernel.events import TOPICS, AnyRecorded, Chronicle, NameCorrected, spelling_at
@@ -12,6 +15,7 @@ from ledger.kernel.terms import Name
 from ledger.kernel.values import Position
 from ledger.ledger import Ledger
 
+# The topics of the events that give or correct a name.
 _NAMING = Topics(NameCorrected.topic, *(t for t, kind in TOPICS.items() if kind.named_from))
 
 
@@ -55,7 +59,7 @@ def name_given(ledger: Ledger, recorded: AnyRecorded) -> str | None:
 
     A correction stands for the event that it corrects.
     """
-    if recorded.topic not in _NAMING.begin:
+    if recorded.topic not in _NAMING.prefixes:
         return None
     spelling = spelling_at(ledger.journal.history(recorded.stream), recorded.position)
     return spelling.name if spelling else None

@@ -1,16 +1,18 @@
-"""Keep the points that a cluster's document states when the self-score below them is corrected.
+"""Keep the points that a cluster's document states when a unit's self-score is corrected.
 
-A review or a meeting records no event for a criterion on which it repeats the self-score. If the
-unit's 138 is corrected to 139.5, the cluster's 138 would silently follow. So the correction adds a
-restatement of 138, in the cluster's name and on its document. That is neither a raise nor a cut.
+The cluster reviews each unit's self-score, and then agrees the points at a meeting. Neither records
+an event for a criterion on which it repeats the self-score. If the unit's 138 is corrected to
+139.5, the cluster's 138 would silently follow. So the correction adds a restatement of 138, in the
+cluster's name and on its document. That is neither a raise nor a cut.
 
-A table of points is known to state them. A review or agreement that was recorded on its own may
-cite a document that states them or one that does not, so the author of the correction is asked.
+If the cluster's steps were entered together as a table of points, its document is known to state
+them. A review or agreement that was recorded on its own may cite a document that states them or
+one that does not, so the author of the correction is asked.
 """
 
 from collections.abc import Iterator, Sequence
 
-from ledger.acts.correcting.replaying import Past
+from ledger.acts.correcting.replaying import PastJournal
 from ledger.acts.correcting.requests import is_table
 from ledger.aggregates.scorecard import (
     CriterionAdjusted,
@@ -25,7 +27,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.answer import event_view
-from ledger.rulebook.unitemised import above, group_named, inner_first
+from ledger.rulebook.unitemised import enclosing_groups, group_label, inner_first
 
 KEEP_STATED = "corrects.keep_stated"
 """The field of a correction that answers the question."""
@@ -47,8 +49,8 @@ def asks_to_keep(refusal: LedgerError) -> bool:
 def restatements(
     closing: AnyRecorded,
     entry: Sequence[AnyRecorded],
-    present: Past,
-    rewritten: Past,
+    present: PastJournal,
+    rewritten: PastJournal,
     *,
     keep: bool | None,
     may_ask: bool,
@@ -82,7 +84,7 @@ def restatements(
         (*stated_card.leaves, *stated_card.groups), key=lambda c: inner_first(stated_card.groups, c)
     )
     for code in codes:
-        if code not in stated_card.groups and above(stated_card.groups, code):
+        if code not in stated_card.groups and enclosing_groups(stated_card.groups, code):
             continue  # The document states the group's figure, and not the points of its parts.
         points, current = (state.figure(code, Layer.AGREED) for state in (stated_card, card))
         if points is None or current is None or points == current:
@@ -99,11 +101,11 @@ def restatements(
         card = card.with_move(adjustment)
 
 
-def notice_of(closing: AnyRecorded, restatement: CriterionAdjusted) -> str:
+def restatement_notice(closing: AnyRecorded, restatement: CriterionAdjusted) -> str:
     """Return the notice that tells the author of a correction about one restatement."""
     unit = Scorecard.part(closing.stream, "unit")
     label = (
-        group_named(restatement.criterion)
+        group_label(restatement.criterion)
         if restatement.covers
         else f"tiêu chí {restatement.criterion}"
     )

@@ -1,30 +1,34 @@
-"""Acts on complaints (khiếu nại) about decisions on awards: the law's track, with its clocks.
+"""Commands for formal complaints (khiếu nại) against award decisions, which have legal deadlines.
 
-A unit complains in its own name; for a person, the standing body records the complaint. The
-authority that settles it records the steps, or the standing body does so for it.
+A unit complains in its own name; for a person, the council's secretariat (the standing body)
+records the complaint. The authority that hears it (the settler) records each stage, or the
+secretariat does so on its behalf.
+
+In `@act`, `may` lists who may submit the command, `then` the commands that usually come next, and
+`offer` when web pages offer it. `desk.mandate` holds the command's author (`by`) and date (`on`).
 """
 
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import new, registered_units, require_registered
-from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.lookups import check_registered_units, on_new_stream, require_registered
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import Needed, NeededWhen, Paper, Reason
 from ledger.acts.rights import CITY, DISTRICT, MEMBER, STANDING_BODY, UNIT, standing_body
-from ledger.acts.working_year.year import acting
+from ledger.acts.working_year.year import acting_unit
 from ledger.aggregates.award import Award, AwardCancelled, AwardDecided
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.complaint import Complaint, ComplaintMatter
 from ledger.aggregates.complaint.terms import (
-    Complained,
-    ComplainedOf,
     ComplainingPerson,
     ComplainingUnit,
+    ComplaintFinding,
+    ComplaintText,
     ComplexFor,
+    ContestedDecisionAt,
     DialogueDay,
-    Discussed,
+    DialogueSummary,
     EffectOnDecision,
-    Found,
     KnownOn,
     Minutes,
     Participants,
@@ -61,7 +65,7 @@ SETTLERS = (DISTRICT, CITY, FOR_SETTLER)
     may=(MEMBER, STANDING_BODY),
     names=("unit",),
     then=("complaint.accept", "complaint.refuse"),
-    offer=Offering(creates=("complaint",), numbered="KN"),
+    offer=Offering(creates=("complaint",), code_prefix="KN"),
 )
 def receive(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -69,7 +73,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     *,
     code: NewCode,
     unit: UnitCode,
-    against: ComplainedOf,
+    against: ContestedDecisionAt,
     known_on: KnownOn,
     received_on: ReceivedOn | None = None,
     complainant: Annotated[
@@ -77,7 +81,7 @@ def receive(  # noqa: PLR0913 — each is a field of the body
         NeededWhen("khi đơn vị khiếu nại mà Thường trực Hội đồng ghi nhận"),
     ] = None,
     person: Annotated[ComplainingPerson | None, NeededWhen("khi cá nhân khiếu nại")] = None,
-    content: Annotated[Complained | None, NeededWhen("khi không dẫn đơn khiếu nại")] = None,
+    content: Annotated[ComplaintText | None, NeededWhen("khi không dẫn đơn khiếu nại")] = None,
     document: Annotated[Document | None, NeededWhen("khi không ghi nội dung khiếu nại")] = None,
 ) -> Receipt:
     """Record a complaint about a decision on a unit's award; a member complains in its own name."""
@@ -93,10 +97,10 @@ def receive(  # noqa: PLR0913 — each is a field of the body
         says = "đơn vị chỉ khiếu nại nhân danh chính mình; không nêu cá nhân hay đơn vị khác"
         raise Refused(says, field="complainant")
     complaining_unit = actor.body if actor.role is Role.MEMBER else complainant
-    registered_units(desk, [complaining_unit] if complaining_unit else [], "complainant")
+    check_registered_units(desk, [complaining_unit] if complaining_unit else [], "complainant")
     matter = ComplaintMatter(unit=unit, against=against, complainant=complaining_unit)
     return desk.on(Complaint, season, code).decide(
-        new(
+        on_new_stream(
             lambda state: state.receive(
                 matter,
                 received_on=received_on or desk.mandate.on,
@@ -117,14 +121,14 @@ def receive(  # noqa: PLR0913 — each is a field of the body
     may=SETTLERS,
     stream=COMPLAINT,
     then=("complaint.decide",),
-    offer=Offering(when=lambda complaint: complaint.is_new),
+    offer=Offering(when=lambda complaint: complaint.awaits_acceptance),
 )
 def accept(
     desk: Desk, season: SeasonCode, complaint: Code, *, document: Document | None = None
 ) -> Receipt:
     """Accept a complaint for settlement."""
     return desk.on(Complaint, season, complaint).decide(
-        lambda c: c.accept(acting(desk), document=document)
+        lambda c: c.accept(acting_unit(desk), document=document)
     )
 
 
@@ -135,7 +139,7 @@ def accept(
     records="complaint.refused",
     may=SETTLERS,
     stream=COMPLAINT,
-    offer=Offering(when=lambda complaint: complaint.is_new),
+    offer=Offering(when=lambda complaint: complaint.awaits_acceptance),
 )
 def refuse(
     desk: Desk,
@@ -153,7 +157,7 @@ def refuse(
     """Refuse to settle a complaint, on a ground of the law."""
     return desk.on(Complaint, season, complaint).decide(
         lambda state: state.refuse(
-            acting(desk), ground, document=document, reason=reason, provision=provision
+            acting_unit(desk), ground, document=document, reason=reason, provision=provision
         )
     )
 
@@ -198,7 +202,7 @@ def hold_dialogue(
     held_on: DialogueDay | None = None,
     present: Participants = (),
     minutes: Annotated[Minutes | None, Needed("phải có biên bản đối thoại")] = None,
-    content: Discussed | None = None,
+    content: DialogueSummary | None = None,
 ) -> Receipt:
     """Record a dialogue with its minutes."""
     require_registered(desk, present, "present")
@@ -223,14 +227,14 @@ def decide(
     season: SeasonCode,
     complaint: Code,
     *,
-    found: Found,
+    found: ComplaintFinding,
     effect: EffectOnDecision,
     document: Paper = None,
     reasons: Reason = None,
 ) -> Receipt:
     """Decide on a complaint; the granting authority changes the award by an act of its own."""
     receipt = desk.on(Complaint, season, complaint).decide(
-        lambda c: c.decide(acting(desk), found, effect, document=document, reasons=reasons)
+        lambda c: c.decide(acting_unit(desk), found, effect, document=document, reasons=reasons)
     )
     decision = receipt.events[0].facts
     award = desk.ledger.journal.at(decision.matter.against)
@@ -292,7 +296,7 @@ def withdraw(
     records="complaint.second-received",
     may=(UNIT, STANDING_BODY),
     stream=COMPLAINT,
-    offer=Offering(when=lambda complaint: complaint.is_first),
+    offer=Offering(when=lambda complaint: complaint.can_be_appealed),
 )
 def complain_again(
     desk: Desk,
@@ -300,7 +304,7 @@ def complain_again(
     complaint: Code,
     *,
     received_on: ReceivedOn | None = None,
-    content: Annotated[Complained | None, NeededWhen("khi không dẫn đơn khiếu nại")] = None,
+    content: Annotated[ComplaintText | None, NeededWhen("khi không dẫn đơn khiếu nại")] = None,
     document: Annotated[Document | None, NeededWhen("khi không ghi nội dung khiếu nại")] = None,
 ) -> Receipt:
     """Record a second complaint."""

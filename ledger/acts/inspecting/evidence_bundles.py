@@ -7,13 +7,13 @@ built afterwards, when it is downloaded.
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.required_fields import NeededWhen, Reason
 from ledger.acts.rights import COUNCIL, INSPECTOR, STANDING_BODY
 from ledger.aggregates.evidence_bundle import WITHOUT_REASONS, EvidenceBundles
 from ledger.aggregates.scorecard import Scorecard
-from ledger.audit.evidence.bundle import ends
-from ledger.audit.evidence.selection import is_of_season, story_of, streams_shown
-from ledger.inspection.signals.overriding import effects_of
+from ledger.audit.evidence.bundle import stream_heads
+from ledger.audit.evidence.selection import is_of_season, story_of, streams_for_bundle
+from ledger.inspection.signals.override_effects import effects_of
 from ledger.journal.journal import Act, Cut, Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -55,15 +55,15 @@ def make(
         raise Refused("phải chọn một trong hai: đơn vị hoặc ý kiến khác nhau", field="unit")
     ledger = desk.ledger
     cut = Cut(ledger.journal.head()[0])
-    extra_events = ledger.journal.chosen(
+    extra_events = ledger.journal.events_at(
         [position for position in events if position <= cut.position]
     )
     further = {r.position: r.stream for r in extra_events if is_of_season(r.stream, season)}
     for index, position in enumerate(events):
         says = f"năm {season} không có sự kiện số {position}"
         desk.faults.check(position in further, says, path=("events", index))
-    heads = ends(
-        ledger, [*streams_shown(ledger, season, subject_unit, dispute, cut), *further.values()]
+    heads = stream_heads(
+        ledger, [*streams_for_bundle(ledger, season, subject_unit, dispute, cut), *further.values()]
     )
     if not any(head.stream == Scorecard.stream_id(season, subject_unit) for head in heads):
         raise Refused(
@@ -71,6 +71,7 @@ def make(
         )
     reckoning = ledger.reckoning()
     today = ledger.today()
+    # Single events of other streams that the bundle needs, such as those of meetings.
     story = story_of(
         reckoning,
         season,

@@ -1,10 +1,10 @@
-"""Acts on inquiries (yêu cầu giải trình): an inspector asks, and the unit or its head answers."""
+"""Commands for inquiries (yêu cầu giải trình): an inspector asks; a unit or its head answers."""
 
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.needed import Needed
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import Needed
 from ledger.acts.rights import INSPECTOR, INSPECTORATE, UNIT, Right
 from ledger.aggregates.inquiry import (
     AnswerBy,

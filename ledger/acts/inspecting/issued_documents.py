@@ -1,15 +1,15 @@
-"""Acts on issued documents, which are replaced, corrected or recalled, but never edited.
+"""Commands on issued documents ("papers"): replaced, corrected or recalled, but never edited.
 
-The guidance has no clause for this; it is governed by NĐ 30/2020 Đ.18.3.
+The emulation guidance has no clause for this; it is governed by the decree NĐ 30/2020 Đ.18.3.
 """
 
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import registered_units
-from ledger.acts.needed import Needed, Reason
+from ledger.acts.lookups import check_registered_units
+from ledger.acts.required_fields import Needed, Reason
 from ledger.acts.rights import CITY, COUNCIL, DISTRICT, FOR_ITSELF_OR_ANYBODY, OFFICE
-from ledger.aggregates.paper import (
+from ledger.aggregates.document_register import (
     Correction,
     FormOfPaper,
     PaperForm,
@@ -110,5 +110,5 @@ def recall(
 
 
 def _check_units(desk: Desk, units: tuple[str, ...]) -> None:
-    desk.faults.once(units, field="units")
-    registered_units(desk, units, "units")
+    desk.faults.check_unique(units, field="units")
+    check_registered_units(desk, units, "units")

@@ -1,7 +1,11 @@
 """Commands for a cluster (cụm, khối thi đua), a group of units that compete with each other.
 
-They establish, rename, merge and dissolve clusters, and change their members. They are the
-City's to submit, unless the office founds its clusters itself: see `ledger.acts.steps`.
+They establish, rename, merge and dissolve clusters, and change their members. The City, which is
+the authority above the organising office, submits them, or a clerk does on its behalf (`FOR_CITY`).
+An office may instead found its clusters itself: see `ledger.acts.custom_regulations`.
+
+`desk` is the command's context. An `Act` is a decision on one stream, and `relies_on` has the
+expected versions of the streams that were read. `state.code(1)` is the code in a stream's id.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -11,14 +15,19 @@ from typing import Annotated, Any
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.faults import named_by
-from ledger.acts.lookups import new, once_each, require_unused_code, with_namesakes
-from ledger.acts.needed import Paper
+from ledger.acts.custom_regulations import adapted_rights
+from ledger.acts.faults import with_errors_at_field
+from ledger.acts.lookups import (
+    on_new_stream,
+    require_unique,
+    require_unused_code,
+    with_duplicate_notices,
+)
 from ledger.acts.offering import Offering
 from ledger.acts.policy import require
+from ledger.acts.required_fields import Paper
 from ledger.acts.rights import CITY, FOR_CITY
 from ledger.acts.scope import resolve
-from ledger.acts.steps import holders
 from ledger.aggregates.cluster import Cluster, MemberAdmitted, MemberMove
 from ledger.aggregates.cluster.terms import KindOfCluster, MemberMoves
 from ledger.aggregates.unit import Unit
@@ -55,7 +64,7 @@ EndsMemberships = Annotated[
     may=(CITY, FOR_CITY),
     names=("council",),
     looks_ahead=True,
-    offer=Offering(creates=("cluster",), numbered="CUM"),
+    offer=Offering(creates=("cluster",), code_prefix="CUM"),
 )
 def establish(
     desk: Desk,
@@ -69,14 +78,14 @@ def establish(
 ) -> Receipt:
     """Set up a cluster by a decision of the City, under a new code."""
     receipt = desk.on(Cluster, code).decide(
-        new(
+        on_new_stream(
             lambda cluster: cluster.establish(
                 name, kind=kind, council=council, from_day=from_day, document=document
             )
         ),
         relies_on=require_unused_code(desk, "cluster", code),
     )
-    return with_namesakes(desk, receipt)
+    return with_duplicate_notices(desk, receipt)
 
 
 @act(
@@ -126,7 +135,7 @@ def dissolve(
 
     A member that is not moved belongs to no cluster until one admits it; a finding says so.
     """
-    once_each((m.unit for m in moves), "moves")
+    require_unique((m.unit for m in moves), "moves")
     return _dissolve_and_move(desk, {cluster: moves}, to_day, document, "moves", DISSOLVE)
 
 
@@ -152,7 +161,7 @@ def merge(
 
     If this cluster is new, it is established first, from the next day on.
     """
-    desk.faults.once(clusters, field="clusters")
+    desk.faults.check_unique(clusters, field="clusters")
     desk.faults.check(
         cluster not in clusters,
         f"cụm, khối {cluster} không sáp nhập vào chính mình",
@@ -181,12 +190,14 @@ def _dissolve_and_move(
     Scorecard lines that depend on the members are updated with it. The author needs the right for
     every cluster concerned.
     """
-    coming: dict[str, list[str]] = {}
-    for move in (m for of_one in moves.values() for m in of_one):
-        coming.setdefault(move.cluster, []).append(move.unit)
+    joining_units: dict[str, list[str]] = {}
+    for cluster_moves in moves.values():
+        for move in cluster_moves:
+            joining_units.setdefault(move.cluster, []).append(move.unit)
     clusters = {c.code(1): c for c in desk.states_below(Cluster, Cluster.stream_prefix())}
-    codes = [*moves, *coming]
-    if invalid_codes := [c for c in codes if c not in clusters or (c in moves and c in coming)]:
+    codes = [*moves, *joining_units]
+    in_both_roles = moves.keys() & joining_units.keys()
+    if invalid_codes := [code for code in codes if code not in clusters or code in in_both_roles]:
         raise Refused(
             f"{', '.join(invalid_codes)} không phải là cụm, khối khác, đang có, để nhận thành viên",
             under=clause_about("cluster.members"),
@@ -194,23 +205,27 @@ def _dissolve_and_move(
         )
     for code in codes:
         scope = resolve(desk.ledger, {"cluster": code}, desk.mandate.on)
-        may = holders(scope, "cluster.dissolve")
-        require(desk.ledger, says, clause_about("cluster.members"), may, *desk.in_office, scope)
+        may = adapted_rights(scope, "cluster.dissolve")
+        require(
+            desk.ledger, says, clause_about("cluster.members"), may, *desk.actor_to_authorise, scope
+        )
     acts = [
-        Act(Cluster, clusters[code].stream, _dissolving(to_day, document, of_one))
-        for code, of_one in moves.items()
+        Act(Cluster, clusters[code].stream, _dissolution_decision(to_day, document, cluster_moves))
+        for code, cluster_moves in moves.items()
     ]
-    first = to_day + ONE_DAY
-    reliance = {c.stream: c.version for c in clusters.values()}
-    for code, units in coming.items():
+    first_day = to_day + ONE_DAY
+    read_versions = {c.stream: c.version for c in clusters.values()}
+    for code, units in joining_units.items():
         others = [c for c in clusters.values() if c.code(1) not in {*moves, code}]
-        joins, unit_versions = _joining(desk, units, first, None, document, others, field)
+        joins, unit_versions = _admission_decision(
+            desk, units, first_day, None, document, others, field
+        )
         acts.append(Act(Cluster, clusters[code].stream, joins, caused_by=0))
-        reliance.update(unit_versions)
-    return desk.record(acts, relies_on=reliance)
+        read_versions.update(unit_versions)
+    return desk.record(acts, relies_on=read_versions)
 
 
-def _dissolving(
+def _dissolution_decision(
     to_day: date, document: DocumentRef | None, moves: Sequence[MemberMove]
 ) -> Callable[[Cluster], Sequence[Event]]:
     return lambda c: c.dissolve(to_day=to_day, document=document, moves=moves)
@@ -225,7 +240,7 @@ def _dissolving(
     may=(CITY, FOR_CITY),
     stream=CLUSTER,
     looks_ahead=True,
-    offer=Offering(outsiders=True),
+    offer=Offering(names_outsiders=True),
 )
 def admit(
     desk: Desk,
@@ -244,12 +259,12 @@ def admit(
     """
     stream = CLUSTER.format(cluster=cluster)
     clusters = [c for c in desk.ledger.states(Cluster).values() if c.stream != stream]
-    joins, unit_versions = _joining(desk, [unit], from_day, to_day, document, clusters)
-    reliance = {**unit_versions, **{c.stream: c.version for c in clusters}}
-    return desk.record([Act(Cluster, stream, joins)], relies_on=reliance)
+    joins, unit_versions = _admission_decision(desk, [unit], from_day, to_day, document, clusters)
+    read_versions = {**unit_versions, **{c.stream: c.version for c in clusters}}
+    return desk.record([Act(Cluster, stream, joins)], relies_on=read_versions)
 
 
-def _joining(
+def _admission_decision(
     desk: Desk,
     units: Sequence[str],
     from_day: date,
@@ -260,19 +275,24 @@ def _joining(
 ) -> tuple[Callable[[Cluster], Decided | Sequence[Decided]], dict[str, int]]:
     """Return a decision that admits `units`, and the versions of their streams.
 
-    The decision raises `Refused` if one of `others` already has one of the units.
+    Raises `Refused` at once if a unit does not exist on `from_day`. The decision raises it if one
+    of `others` has one of the units during the period.
     """
     joining = desk.states(Unit, [Unit.stream_id(unit) for unit in units])
     _must_exist(joining, from_day, field)
 
     def decision(cluster: Cluster) -> list[Event]:
-        return [admission(cluster, unit, others, from_day, to_day, document) for unit in joining]
+        return [
+            admission_event(cluster, unit, others, from_day, to_day, document) for unit in joining
+        ]
 
-    field_decision = decision if field == "unit" else named_by(field, ("unit",), decision)
+    field_decision = (
+        decision if field == "unit" else with_errors_at_field(field, ("unit",), decision)
+    )
     return field_decision, {u.stream: u.version for u in joining}
 
 
-def admission(
+def admission_event(
     cluster: Cluster,
     unit: Unit,
     others: Iterable[Cluster],
@@ -287,7 +307,7 @@ def admission(
     """
     _must_exist([unit], from_day, "unit")
     code = unit.code(1)
-    clashes = ((other, other.memberships.clash(code, from_day, to_day)) for other in others)
+    clashes = ((other, other.memberships.overlapping(code, from_day, to_day)) for other in others)
     elsewhere = next((f"{other.names.last} {b.days()}" for other, b in clashes if b), None)
     return cluster.admit(
         code, from_day=from_day, to_day=to_day, document=document, elsewhere=elsewhere
@@ -348,26 +368,27 @@ def record_with_departures(
     """
     if not units or document is None:  # without a document, the acts themselves refuse
         return desk.record(acts, relies_on=relies_on)
-    ledger, (actor, on) = desk.ledger, desk.in_office
+    ledger = desk.ledger
+    actor, on = desk.actor_to_authorise
     clusters = desk.states_below(Cluster, Cluster.stream_prefix())
     author = desk.mandate.on_behalf_of or desk.mandate.by.body
     departures: dict[str, Act[Cluster]] = {}
     for cluster in clusters:
         if leaving := [unit for unit in units if cluster.memberships.running(unit, to_day)]:
             scope = resolve(ledger, {"cluster": cluster.code(1)}, desk.mandate.on)
-            may = holders(scope, "cluster.leave")
+            may = adapted_rights(scope, "cluster.leave")
             right = require(ledger, LEAVE, clause_about("cluster.members"), may, actor, on, scope)
             above = body_above(ledger) if right == FOR_CITY else None
             departures[cluster.code(1)] = Act(
                 Cluster,
                 cluster.stream,
-                _leaving(leaving, to_day, document),
+                _departure_decision(leaving, to_day, document),
                 # If the mandate names that body already, it has its role too.
                 on_behalf_of=None if above == author else above,
                 caused_by=0,
             )
-    reliance = {**(relies_on or {}), **{c.stream: c.version for c in clusters}}
-    receipt = desk.record([*acts, *departures.values()], relies_on=reliance)
+    read_versions = {**(relies_on or {}), **{c.stream: c.version for c in clusters}}
+    receipt = desk.record([*acts, *departures.values()], relies_on=read_versions)
     later = (
         f"{desk.ledger.state(Unit, term.what).names.last} còn được ghi là thành viên của "
         f"{cluster.names.last} {term.days()}; hãy tuyên bố việc đưa vào đó ghi nhầm"
@@ -378,7 +399,7 @@ def record_with_departures(
     return receipt._replace(notices=(*receipt.notices, *later))
 
 
-def _leaving(
+def _departure_decision(
     units: Sequence[str], to_day: date, document: DocumentRef
 ) -> Callable[[Cluster], Sequence[Event]]:
     return lambda c: [e for unit in units for e in c.leave(unit, to_day=to_day, document=document)]

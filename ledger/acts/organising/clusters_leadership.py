@@ -1,7 +1,9 @@
 """Commands for a cluster's Head and Deputy (cụm trưởng, cụm phó), which are member units.
 
-The year-end conference "introduces" (proposes) a coming season's leaders, the council
-assigns and ends their terms, and the Head can delegate commands to the Deputy.
+The year-end conference "introduces" (proposes) a coming season's leaders, the council assigns and
+ends their terms, and the Head can delegate commands ("acts") to the Deputy. `@act` registers a
+command in `TABLE`: `may` lists who may send it, `looks_ahead` allows a future date, and `HEADS`
+limits it to regulations under which clusters have leaders.
 """
 
 from collections.abc import Sequence
@@ -11,9 +13,9 @@ from pydantic import BeforeValidator
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.lookups import held_meeting, rules
-from ledger.acts.needed import FieldRemark, Needed, NeededWhen, Paper, Reason
 from ledger.acts.offering import AT_CONFERENCE, HEADS, Offering
 from ledger.acts.policy import TABLE
+from ledger.acts.required_fields import FieldRemark, Needed, NeededWhen, Paper, Reason
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.cluster.terms import DelegatedAct, DelegatedScope, DelegationAt, DeputyUnit
@@ -256,7 +258,7 @@ def delegate(  # noqa: PLR0913 — each is a field of the body
 def _require_delegable(desk: Desk, acts: Sequence[str]) -> None:
     """Refuse acts that cannot be delegated, and say which can."""
     delegable_acts = sorted(name for name, row in TABLE.items() if DELEGATED in row.may)
-    desk.faults.once(acts, field="acts")
+    desk.faults.check_unique(acts, field="acts")
     choices = "; ".join(f"«{TABLE[name].says}» ({name})" for name in delegable_acts)
     for index, name in enumerate(acts):
         title = f"«{TABLE[name].says}»" if name in TABLE else f"«{name}»"

@@ -2,6 +2,8 @@
 
 The name is a private field: it is neither in the event nor in the fingerprint of the command. A
 command that is repeated with another name therefore gets its first answer and stores nothing.
+`desk.record` commits the events together with the SQL writes in `beside`, which hold the names,
+provided that the streams in `relies_on` still have those versions.
 """
 
 from collections.abc import Sequence
@@ -11,21 +13,21 @@ from typing import Annotated, NamedTuple
 from pydantic import Field
 
 from ledger.acts.act import PRIVATE, Desk, act
-from ledger.acts.administering.accounts import unlinking
-from ledger.acts.administering.administrators import keep_administrator
+from ledger.acts.administering.accounts import plan_unlinking
+from ledger.acts.administering.administrators import require_remaining_admin
 from ledger.acts.correcting.erased_names import (
-    clearing_titles,
+    clear_titles_write,
+    contains_name,
     earlier_names,
     erasure_effects,
     mail_addresses,
-    marking_fields,
-    names_in,
+    mark_fields_write,
 )
-from ledger.acts.correcting.remaining_names import remaining
-from ledger.acts.needed import Needed, NeededWhen, Paper, Reason
+from ledger.acts.correcting.remaining_names import remaining_name_notices
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import Needed, NeededWhen, Paper, Reason
 from ledger.acts.rights import STANDING_BODY
-from ledger.aggregates.name_register import ERASED, NameRegister
+from ledger.aggregates.name_register import ERASED_NAME_LABEL, NameRegister
 from ledger.journal.beside.names import StoredName, name_upsert, title_upsert
 from ledger.journal.journal import Act, Receipt
 from ledger.journal.statements import Write
@@ -60,7 +62,7 @@ class NamedMember(Value):
     ) = None
 
 
-class Naming(NamedTuple):
+class NameChanges(NamedTuple):
     """The decisions, database writes and expected versions needed to store names and titles."""
 
     acts: list[Act[NameRegister]]
@@ -84,7 +86,7 @@ def name_person(
             Act(
                 NameRegister,
                 REGISTER.format(council=council),
-                lambda register: register.name(
+                lambda register: register.record_name(
                     person, known=stored_name is not None, erased=_is_erased(stored_name)
                 ),
             )
@@ -119,9 +121,9 @@ def erase_person(
     """
     version, stored_name = _load_name(desk, council, person)
     accounts = accounts_of(desk.ledger, person)
-    unlink_acts, unlink_writes = unlinking(person, accounts) if accounts else ([], [])
+    unlink_acts, unlink_writes = plan_unlinking(person, accounts) if accounts else ([], [])
     if unlink_acts:
-        version |= keep_administrator(desk, unlink_acts[0], "person")
+        version |= require_remaining_admin(desk, unlink_acts[0], "person")
     paper = " ".join(map(str, document.model_dump(mode="json").values())) if document else None
     names = (
         [stored_name.name, *earlier_names(desk.ledger, council, person)]
@@ -129,11 +131,13 @@ def erase_person(
         else []
     )
     for field, text in {"law": law, "reason": reason, "document": paper}.items():
-        has_name = text and any(names_in(desk.ledger, text, name) for name in names)
+        has_name = text and any(contains_name(desk.ledger, text, name) for name in names)
         desk.faults.check(not has_name, "không được nêu chính tên phải xóa", field=field)
     mentions = chain(
         *(erasure_effects(desk.ledger, person, name) for name in names),
-        remaining(desk.ledger, council, person, [*names, *mail_addresses(desk.ledger, person)]),
+        remaining_name_notices(
+            desk.ledger, council, person, [*names, *mail_addresses(desk.ledger, person)]
+        ),
     )
     notices = tuple(dict.fromkeys(mentions)) if names else ()
     receipt = desk.record(
@@ -154,8 +158,8 @@ def erase_person(
         ],
         relies_on=version,
         beside=[
-            marking_fields(council, person),
-            clearing_titles(council, person),
+            mark_fields_write(council, person),
+            clear_titles_write(council, person),
             name_upsert(council, person, None),
             *unlink_writes,
         ],
@@ -163,17 +167,17 @@ def erase_person(
     return receipt._replace(notices=notices)
 
 
-def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
+def plan_name_changes(desk: Desk, council: str, persons: Sequence[NamedMember]) -> NameChanges:
     """Return what to record to store new names and changed titles; errors go to `persons`.
 
     An existing code is never given another name here: earlier council sessions would then show
     a different person.
     """
     if not persons:
-        return Naming([], [], {})
+        return NameChanges([], [], {})
     version, _ = _load_name(desk, council, persons[0].member)
     stored_names = desk.ledger.names(council, [person.member for person in persons])
-    desk.faults.once((person.member for person in persons), under=None, field="persons")
+    desk.faults.check_unique((person.member for person in persons), under=None, field="persons")
     changed_codes, writes = [], []
     for index, person in enumerate(persons):
         stored_name = stored_names.get(person.member)
@@ -182,7 +186,9 @@ def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
             desk.faults.check(person.name, "phải ghi họ và tên", path=path)
         elif stored_name.name is None:
             desk.faults.check(
-                stored_name.name, f"tên của {person.member} {ERASED}, không ghi lại", path=path
+                stored_name.name,
+                f"tên của {person.member} {ERASED_NAME_LABEL}, không ghi lại",
+                path=path,
             )
         else:
             says = f"{person.member} đã có tên khác trong kho tên; người mới thì ghi vào dòng mới"
@@ -201,10 +207,11 @@ def naming(desk: Desk, council: str, persons: Sequence[NamedMember]) -> Naming:
         NameRegister,
         REGISTER.format(council=council),
         lambda register: [
-            register.name(code, known=code in stored_names, erased=False) for code in changed_codes
+            register.record_name(code, known=code in stored_names, erased=False)
+            for code in changed_codes
         ],
     )
-    return Naming([entering] if changed_codes else [], writes, version)
+    return NameChanges([entering] if changed_codes else [], writes, version)
 
 
 def _load_name(desk: Desk, council: str, person: str) -> tuple[dict[str, int], StoredName | None]:

@@ -3,13 +3,13 @@
 from collections.abc import Iterable
 from secrets import token_hex
 
-from ledger.acts.lookups import CODED
+from ledger.acts.lookups import KINDS_SHARING_CODES
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import CITY
-from ledger.kernel.values import fold_marks
+from ledger.kernel.values import fold_accents
 from ledger.ledger import Ledger
 
-_LONGEST = 32
+_MAX_LENGTH = 32
 
 
 def code_from_name(name: str, taken_codes: Iterable[str] = ()) -> str:
@@ -22,7 +22,7 @@ def code_from_name(name: str, taken_codes: Iterable[str] = ()) -> str:
     >>> code_from_name("Trường Tiểu học và Trung học cơ sở Mẫu Đông")
     'TTH-VA-TRUNG-HOC-CO-SO-MAU-DONG'
     """
-    words = re.findall("[A-Z0-9]+", fold_marks(name).upper()) or ["MA"]
+    words = re.findall("[A-Z0-9]+", fold_accents(name).upper()) or ["MA"]
     # Messages display codes as names, so a code such as «2026» or «A» could match ordinary text.
     if len(words) == 1:
         words.insert(0, "MA")
@@ -30,7 +30,7 @@ def code_from_name(name: str, taken_codes: Iterable[str] = ()) -> str:
         "-".join(filter(None, ("".join(word[0] for word in words[:count]), *words[count:])))
         for count in range(len(words))
     )
-    stem = next((code for code in shorter if len(code) <= _LONGEST), words[0][:_LONGEST])
+    stem = next((code for code in shorter if len(code) <= _MAX_LENGTH), words[0][:_MAX_LENGTH])
     used_codes = {code.upper() for code in taken_codes}
     candidates = (
         f"{stem}-{number}" if number > 1 else stem for number in range(1, len(used_codes) + 2)
@@ -38,20 +38,20 @@ def code_from_name(name: str, taken_codes: Iterable[str] = ()) -> str:
     return next(code for code in candidates if code not in used_codes)
 
 
-class NewCodes:
+class CodeGenerator:
     """Makes codes for units, bodies, councils, clusters and party organisations.
 
-    None is in the ledger, and none is made twice. The same names in the same order get the same
-    codes while the ledger stays the same, so a preview shows those that will be recorded.
+    Each code is new to the ledger and is made only once. The same names in the same order get the
+    same codes while the ledger stays the same, so a preview shows those that will be recorded.
     """
 
     def __init__(self, ledger: Ledger, taken_codes: Iterable[str] = ()) -> None:
         """Take the ledger, and the codes that are about to be recorded besides."""
-        kinds = (*CODED, "party-organisation")
+        kinds = (*KINDS_SHARING_CODES, "party-organisation")
         streams = (stream for kind in kinds for stream in ledger.journal.streams(f"{kind}/"))
         self._taken = {CITY, *taken_codes, *(stream.partition("/")[2] for stream in streams)}
 
-    def of(self, name: str) -> str:
+    def code_for(self, name: str) -> str:
         """Return a new code for a name."""
         code = code_from_name(name, self._taken)
         self._taken.add(code)

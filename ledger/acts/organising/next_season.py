@@ -4,6 +4,7 @@ It combines several commands ("parts") in one transaction: open the season, move
 between clusters, rename clusters, assign their leaders, and copy their criteria sets
 ("tables"). `ComingSeason` holds the proposed defaults, which the request can override.
 Units, clusters and letterheads belong to no season, so only their changes are recorded.
+`desk` is a command's context. `desk.faults` collects validation errors, and `refuse` raises them.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -15,18 +16,18 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
-from ledger.acts.combined import Combined
-from ledger.acts.needed import NeededWhen
+from ledger.acts.combined import CombinedCommand
 from ledger.acts.offering import Offering
 from ledger.acts.organising.clusters import admit, leave, rename
 from ledger.acts.organising.clusters_leadership import assign
 from ledger.acts.organising.seasons import SEASON, open_season
+from ledger.acts.required_fields import NeededWhen
 from ledger.acts.rights import STANDING_BODY
 from ledger.acts.scope import resolve
 from ledger.acts.scoring.criteria import carry_over
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaDraft, CriteriaSet, TableRows
-from ledger.aggregates.criteria.criteria import problems
+from ledger.aggregates.criteria.criteria import table_error_messages
 from ledger.aggregates.season import EndsOn, RegulationCode, Season, StartsOn
 from ledger.journal.journal import Receipt
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
@@ -36,7 +37,7 @@ from ledger.kernel.values import ONE_DAY, Code, DocumentRef, EffectiveDay, Value
 from ledger.questions.organising.coming_season import (
     ComingSeason,
     coming_season,
-    opened_after,
+    next_opened_season,
     regulation_remarks,
 )
 from ledger.questions.organising.directory import body_above, names_now
@@ -133,8 +134,8 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
     introduced (or else the present ones), the latest criteria. The leaders' terms begin at once
     and are for the next season only; this season stays open, with its own leaders.
     """
-    this = desk.state(Season, SEASON.format(season=season))
-    if later := opened_after(desk.ledger, season):
+    current_season = desk.state(Season, SEASON.format(season=season))
+    if later := next_opened_season(desk.ledger, season):
         raise WrongStage(f"năm sau đã được mở: {later.name}", field="season")
     coming = coming_season(desk.ledger, season, starts_on)
     coming = coming._replace(
@@ -144,36 +145,42 @@ def open_next(  # noqa: PLR0913 — each is a field of the body
         regulation=regulation or coming.regulation,
     )
     _check_rows(desk, coming, clusters, members)
-    # Dry-run the opening alone; this `Combined` is never recorded.
-    with Combined(desk).part() as trial:
-        _open(trial, this, coming)
+    # Dry-run the opening alone; this `CombinedCommand` is never recorded.
+    with CombinedCommand(desk).part() as trial:
+        _open(trial, current_season, coming)
     desk.faults.refuse()  # everything else is judged by the season's days and regulation
 
     rules = desk.ledger.regulations.by_id(coming.regulation)
     desk = replace(desk, mandate=replace(desk.mandate, regulation=coming.regulation, rules=rules))
-    opening = _Opening(desk, Combined(desk), season, coming, document, {**coming.members})
-    opening.changed = {
+    opening = _SeasonCarryOver(
+        desk, CombinedCommand(desk), season, coming, document, members={**coming.members}
+    )
+    opening.edited_tables = {
         (table.cluster, table.group): (index, table)
         for index, table in enumerate(tables)
         if table.criteria
     }
-    desk.faults.once((f"{table.cluster}/{table.group}" for table in tables), field="tables")
-    opening.notices += regulation_remarks(desk.ledger, this, coming.regulation, coming.ends_on)
-    with opening.whole.part() as part:
-        _open(part, this, coming)
+    desk.faults.check_unique((f"{table.cluster}/{table.group}" for table in tables), field="tables")
+    opening.notices += regulation_remarks(
+        desk.ledger, current_season, coming.regulation, coming.ends_on
+    )
+    with opening.combined.part() as part:
+        _open(part, current_season, coming)
     for index, member in enumerate(members):
-        opening.move(member, ("members", index, "cluster"))
-    places = {row.cluster: ("clusters", index) for index, row in enumerate(clusters)}
-    rows = {cluster: proposed_row(coming, cluster) for cluster in coming.clusters}
-    for row in (rows | {row.cluster: row for row in clusters}).values():
-        opening.carry(row, places.get(row.cluster, ("clusters",)), from_day)
-    # `carry` removes each edited table that it uses, so any left over is an error.
-    for index, table in opening.changed.values():
+        opening.move_unit(member, ("members", index, "cluster"))
+    error_paths = {row.cluster: ("clusters", index) for index, row in enumerate(clusters)}
+    proposed_rows = {cluster: proposed_row(coming, cluster) for cluster in coming.clusters}
+    requested_rows = {row.cluster: row for row in clusters}
+    for row in (proposed_rows | requested_rows).values():
+        opening.carry_cluster(row, error_paths.get(row.cluster, ("clusters",)), from_day)
+    # `carry_cluster` removes each edited table that it uses. One that is left over is an error:
+    # "the cluster does not copy this table, so it cannot be edited here".
+    for index, table in opening.edited_tables.values():
         says = f"năm sau {table.cluster} không chép bộ tiêu chí này, nên không sửa ở đây được"
         desk.faults.check(sound=False, says=says, path=("tables", index))
-    receipt = opening.whole.record()
+    receipt = opening.combined.record()
     names = names_now(desk.ledger)
-    return receipt._replace(notices=(*receipt.notices, *map(names.within, opening.notices)))
+    return receipt._replace(notices=(*receipt.notices, *map(names.replace_codes, opening.notices)))
 
 
 def proposed_row(coming: ComingSeason, cluster: str) -> NextCluster:
@@ -198,25 +205,25 @@ def _check_rows(
         f"năm sau phải bắt đầu sau ngày cuối của năm nay, {viet_day(coming.this_ends_on)}",
         field="starts_on",
     )
-    faults.once((row.cluster for row in clusters), field="clusters")
-    faults.once((row.unit for row in members), field="members")
-    references = [("clusters", index, row.cluster) for index, row in enumerate(clusters)]
-    references += [
+    faults.check_unique((row.cluster for row in clusters), field="clusters")
+    faults.check_unique((row.unit for row in members), field="members")
+    named_clusters = [("clusters", index, row.cluster) for index, row in enumerate(clusters)]
+    named_clusters += [
         ("members", index, row.cluster) for index, row in enumerate(members) if row.cluster
     ]
-    for rows, index, cluster in references:
+    for list_field, index, cluster in named_clusters:
         says = f"ngày {first} Hội đồng không có cụm, khối {cluster}"
-        faults.check(cluster in coming.clusters, says, path=(rows, index, "cluster"))
+        faults.check(cluster in coming.clusters, says, path=(list_field, index, "cluster"))
     for index, member in enumerate(members):
         says = f"ngày {first} không có đơn vị {member.unit}, hoặc đơn vị thuộc Hội đồng khác"
         faults.check(member.unit in coming.members, says, path=("members", index, "unit"))
 
 
-def _open(desk: Desk, this: Season, coming: ComingSeason) -> None:
+def _open(desk: Desk, current_season: Season, coming: ComingSeason) -> None:
     open_season(
         desk, code=coming.code, name=coming.name, starts_on=coming.starts_on,
-        kind="SCHOOL" if this.kind == "SCHOOL" else "CALENDAR", ends_on=coming.ends_on,
-        council=this.council, regulation=coming.regulation,
+        kind="SCHOOL" if current_season.kind == "SCHOOL" else "CALENDAR", ends_on=coming.ends_on,
+        council=current_season.council, regulation=coming.regulation,
     )  # fmt: skip
 
 
@@ -224,20 +231,20 @@ _Path = tuple[str | int, ...]
 
 
 @dataclass
-class _Opening:
+class _SeasonCarryOver:
     """Builds the parts that follow the season's opening. `members` maps units to next clusters."""
 
     desk: Desk
-    whole: Combined
+    combined: CombinedCommand
     season: str
     coming: ComingSeason
     document: DocumentRef | None
     members: dict[str, str | None]
     notices: list[str] = field(default_factory=list)
-    changed: dict[tuple[str, str], tuple[int, NextTable]] = field(default_factory=dict)
+    edited_tables: dict[tuple[str, str], tuple[int, NextTable]] = field(default_factory=dict)
     """The changed tables that are not issued yet, with their rows' index, by cluster and group."""
 
-    def move(self, member: NextMember, path: _Path) -> None:
+    def move_unit(self, member: NextMember, path: _Path) -> None:
         """Take a unit out of its cluster and into another, if it is to change."""
         unit, before, first = member.unit, self.members[member.unit], self.coming.starts_on
         self.members[unit] = member.cluster
@@ -250,27 +257,28 @@ class _Opening:
             with self._part(member.cluster, path, self._founder(member.cluster)) as part:
                 admit(part, member.cluster, unit=unit, from_day=first, document=self.document)
 
-    def carry(self, row: NextCluster, path: _Path, from_day: date | None) -> None:
+    def carry_cluster(self, row: NextCluster, path: _Path, from_day: date | None) -> None:
         """Give a cluster its name, its leaders and its criteria."""
         cluster, first = row.cluster, self.coming.starts_on
         proposal = self.coming.clusters[cluster]
         if row.name and row.name != proposal.state.names.on(first) and self._has_document():
             with self._part(cluster, (*path, "name"), self._founder(cluster)) as part:
                 rename(part, cluster, name=row.name, from_day=first, document=self.document)
-        if cluster not in self.members.values():
+        if cluster not in self.members.values():  # it will have no units, so record nothing more
             self._note(cluster, "năm sau không có đơn vị nào, nên không ghi gì thêm")
             return
+        # Clusters need leaders only if the regulation has them review the units' scores.
         has_leaders = self.desk.ledger.regulations.by_id(self.coming.regulation).scoring.review
         leaders: Mapping[Leads, str | None] = {"HEAD": row.head, "DEPUTY": row.deputy}
         for role, unit in leaders.items():
             if has_leaders and unit:
                 self._assign(cluster, unit, role, (*path, role.lower()), from_day)
-        if has_leaders and not row.head:
-            self._note(cluster, f"chưa có cụm, khối trưởng, nên {_LATER}")
+        if has_leaders and not row.head:  # no criteria are copied until there is a head
+            self._note(cluster, f"chưa có cụm, khối trưởng, nên {_CRITERIA_NOT_COPIED}")
         elif not row.criteria_of:
             self._note(cluster, "chưa có bộ tiêu chí của năm sau")
         else:
-            self._copy(cluster, row.criteria_of, (*path, "criteria_of"))
+            self._copy_criteria(cluster, row.criteria_of, (*path, "criteria_of"))
 
     def _assign(
         self, cluster: str, unit: str, role: Leads, path: _Path, from_day: date | None
@@ -280,9 +288,11 @@ class _Opening:
         says = f"năm sau đơn vị {unit} không phải là thành viên của {cluster}"
         if not self.desk.faults.check(self.members.get(unit) == cluster, says, path=path):
             return
-        if proposal.state.holder(role, coming.starts_on, coming.code) == unit:
+        is_assigned_already = proposal.state.holder(role, coming.starts_on, coming.code) == unit
+        if is_assigned_already:
             return
-        if role in proposal.staying and proposal.leaders[role] == unit:
+        if role in proposal.carried_over_roles and proposal.leaders[role] == unit:
+            # No successor was introduced, so the present holder continues.
             self._note(cluster, f"chưa giới thiệu {VIET_LEADS[role]} năm sau; {unit} làm tiếp")
         day = from_day or min(self.desk.mandate.on, coming.starts_on)
         if day < coming.starts_on and not _can_begin(proposal.state, unit, role, day):
@@ -294,54 +304,68 @@ class _Opening:
                 season=coming.code, document=self.document,
             )  # fmt: skip
 
-    def _copy(self, cluster: str, source: str, path: _Path) -> None:
-        """Carry this season's tables over, each for the units that stay."""
-        below = self.desk.states_below(CriteriaSet, CriteriaSet.stream_prefix(self.season, source))
-        sets = [old_set for old_set in below if old_set.latest]
-        if not self.desk.faults.check(sets, f"năm nay {source} không có bộ tiêu chí", path=path):
-            return
-        rules = self.desk.ledger.regulations.by_id(self.coming.regulation)
-        units_without_criteria = [
-            unit for unit, next_cluster in self.members.items() if next_cluster == cluster
+    def _copy_criteria(self, cluster: str, source_cluster: str, path: _Path) -> None:
+        """Carry this season's tables over, each for the units that stay; note units left out."""
+        prefix = CriteriaSet.stream_prefix(self.season, source_cluster)
+        old_sets = [
+            old for old in self.desk.states_below(CriteriaSet, prefix) if old.latest_version
         ]
-        members = frozenset(units_without_criteria)
-        for old_set in sets:
-            table = old_set.sets[old_set.latest]
-            units = tuple(unit for unit in table.units if unit in members)
-            if table.units and not units:
+        says = f"năm nay {source_cluster} không có bộ tiêu chí"  # "it has no criteria this season"
+        if not self.desk.faults.check(old_sets, says, path=path):
+            return
+        members = [unit for unit, next_cluster in self.members.items() if next_cluster == cluster]
+        covered_units = set[str]()
+        for old_set in old_sets:
+            named_units = old_set.sets[old_set.latest_version].units  # none means every member
+            staying_units = tuple(unit for unit in named_units if unit in members)
+            if named_units and not staying_units:
                 continue
-            inside, group = table.bonus_inside, old_set.code(3)
-            index, new_table = self.changed.pop((cluster, group), (0, None))
-            rows, error_path = table.criteria, path
-            if new_table and new_table.criteria != rows:
-                rows, error_path = new_table.criteria, ("tables", index)
-                inside = inside if rules.is_shipped else rules.scale.bonus_inside
-            elif wrong := problems(rows, bonus_inside=inside, regulation=rules):
-                self._note(cluster, f"theo quy định năm sau, {wrong[0]}, nên {_LATER}")
-                continue
-            draft = CriteriaDraft(
-                criteria=rows, units=units, bonus_inside=inside, not_applicable=table.not_applicable
-            )
-            with self._part(cluster, error_path) as part:
-                target = self.coming.code, cluster, group
-                self.notices += carry_over(part, target, old_set, draft).notices
-            units_without_criteria = [
-                unit for unit in units_without_criteria if units and unit not in units
-            ]
-            if any(version == table.version for version, _ in old_set.spared):
-                self._note(cluster, "các trường hợp «không áp dụng» của năm nay không chuyển sang")
-        if units_without_criteria:
-            unit_names = (
-                ", ".join(units_without_criteria)
-                if len(units_without_criteria) < len(members)
-                else "các đơn vị"
-            )
+            if self._copy_table(cluster, old_set, staying_units, path):
+                covered_units.update(staying_units or members)
+        if uncovered_units := [unit for unit in members if unit not in covered_units]:
+            # Name the units that have no criteria; if that is all of them, just say "the units".
+            unit_names = ", ".join(uncovered_units) if covered_units else "các đơn vị"
             self._note(cluster, f"{unit_names} chưa có bộ tiêu chí của năm sau")
+
+    def _copy_table(
+        self, cluster: str, old_set: CriteriaSet, units: tuple[str, ...], path: _Path
+    ) -> bool:
+        """Issue a set's latest table for the next season, with the request's edits if it has any.
+
+        Returns False, with a notice, if an unedited table breaks the next season's regulation.
+        """
+        rules = self.desk.ledger.regulations.by_id(self.coming.regulation)
+        table = old_set.sets[old_set.latest_version]
+        group = CriteriaSet.part(old_set.stream, "group")
+        rows = table.criteria
+        bonus_inside = table.bonus_inside  # whether bonus points count within the scale's maximum
+        request_index, edited_table = self.edited_tables.pop((cluster, group), (0, None))
+        if edited_table and edited_table.criteria != rows:
+            rows = edited_table.criteria
+            path = ("tables", request_index)
+            if not rules.is_shipped:  # the office issued its own regulation, so follow that
+                bonus_inside = rules.scale.bonus_inside
+        elif errors := table_error_messages(rows, bonus_inside=bonus_inside, regulation=rules):
+            self._note(cluster, f"theo quy định năm sau, {errors[0]}, nên {_CRITERIA_NOT_COPIED}")
+            return False
+        draft = CriteriaDraft(
+            criteria=rows,
+            units=units,
+            bonus_inside=bonus_inside,
+            not_applicable=table.not_applicable,
+        )
+        with self._part(cluster, path) as part:
+            stream_key = self.coming.code, cluster, group
+            self.notices += carry_over(part, stream_key, old_set, draft).notices
+        has_exemptions = any(version == table.version for version, _ in old_set.spared)
+        if has_exemptions:  # "This season's exemptions from criteria are not carried over"
+            self._note(cluster, "các trường hợp «không áp dụng» của năm nay không chuyển sang")
+        return True
 
     @contextmanager
     def _part(self, cluster: str, path: _Path, on_behalf_of: str | None = None) -> Iterator[Desk]:
-        """Return the context of a part that is about a cluster in the next season."""
-        with self.whole.part(*path) as part:
+        """Yield the `Desk` for one part, scoped to a cluster in the next season."""
+        with self.combined.part(*path) as part:
             codes = {"season": self.coming.code, "cluster": cluster}
             scope = resolve(part.ledger, codes, self.coming.starts_on)
             yield replace(
@@ -356,22 +380,30 @@ class _Opening:
         return body_above(ledger)
 
     def _has_document(self) -> bool:
+        """Return whether the decision that changes a cluster is cited; if not, add an error."""
         says = "đổi tên hoặc thành viên của cụm, khối phải dẫn quyết định của cơ quan có thẩm quyền"
-        return bool(self.desk.faults.basis(self.document, says, field="document"))
+        return bool(self.desk.faults.require_justification(self.document, says, field="document"))
 
     def _note(self, cluster: str, says: str) -> None:
+        """Add a notice about a cluster, with its leaders' titles adapted to its kind."""
         kind = self.coming.clusters[cluster].state.kind
         self.notices.append(f"{cluster}: {leaders_called(says, kind)}")
 
 
-_LATER = "chưa chép bộ tiêu chí; bảng của năm nay sẽ được điền sẵn ở trang «Bộ tiêu chí»"
+_CRITERIA_NOT_COPIED = (
+    "chưa chép bộ tiêu chí; bảng của năm nay sẽ được điền sẵn ở trang «Bộ tiêu chí»"
+)
+"""Says that the criteria were not copied, and that their page will be prefilled with them."""
 
 
 def _can_begin(cluster: Cluster, unit: str, role: Leads, day: date) -> bool:
-    """Return whether a unit is a member on `day`, and no term without a season blocks it."""
-    return unit in cluster.roster(day) and not any(
-        term.what.season is None
-        and term.overlaps(day, None)
-        and (term.what.role == role or term.what.unit == unit)
-        for term in cluster.leadership.terms
-    )
+    """Return whether a unit can take up a leading role on `day`, before the season starts.
+
+    It must be a member by then. A term that is tied to no season is in the way if it is still
+    running, and is for the same role or the same unit.
+    """
+    if unit not in cluster.roster(day):
+        return False
+    seasonless_terms = (term for term in cluster.leadership.terms if term.what.season is None)
+    running_terms = (term.what for term in seasonless_terms if term.overlaps(day, None))
+    return not any(term.role == role or term.unit == unit for term in running_terms)

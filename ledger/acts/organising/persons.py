@@ -1,13 +1,18 @@
-"""Acts on persons' roles (phân quyền), reserved to administrators, who can record nothing else."""
+"""Commands that grant and end persons' roles (phân quyền), reserved to administrators."""
 
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.administering.administrators import keep_administrator
+from ledger.acts.administering.administrators import require_remaining_admin
 from ledger.acts.lookups import require_registered
 from ledger.acts.offering import Offering
 from ledger.acts.rights import ADMIN
-from ledger.aggregates.role_binding import ALSO_OF_UNITS, BodyOfRole, RoleBinding, RoleOfPerson
+from ledger.aggregates.role_binding import (
+    OFFICE_ROLES_OPEN_TO_UNITS,
+    BodyOfRole,
+    RoleBinding,
+    RoleOfPerson,
+)
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.fields import NEW_CODE, Called
@@ -39,8 +44,9 @@ def grant(
 ) -> Receipt:
     """Let a person act in a role of a body or a council, or for a unit: as member, or as office."""
     kinds: dict[Role, tuple[str, ...]] = {Role.MEMBER: ("unit",), Role.COUNCIL: ("council",)}
-    kinds |= dict.fromkeys(ALSO_OF_UNITS, ("body", "council", "unit"))
-    if role not in {Role.HEAD, Role.DEPUTY}:  # these the decision itself refuses
+    kinds |= dict.fromkeys(OFFICE_ROLES_OPEN_TO_UNITS, ("body", "council", "unit"))
+    # `kinds` says at which kinds of organisation a role can be held.
+    if role not in {Role.HEAD, Role.DEPUTY}:  # `RoleBinding.grant` refuses these two itself
         require_registered(desk, [body], "body", *kinds.get(role, ("body", "council")))
     return desk.on(RoleBinding, person).decide(
         lambda r: r.grant(body, role, from_day=from_day, to_day=to_day, document=document)
@@ -75,5 +81,5 @@ def end(
         ROLES.format(person=person),
         lambda r: r.end(body, role, to_day=last_day, at_once=to_day is None, reason=reason),
     )
-    relies_on = keep_administrator(desk, ending, "to_day") if role is Role.ADMIN else None
+    relies_on = require_remaining_admin(desk, ending, "to_day") if role is Role.ADMIN else None
     return desk.record([ending], relies_on=relies_on)

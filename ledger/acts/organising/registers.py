@@ -2,7 +2,7 @@
 
 A "unit" is an organisation that is scored, and a "body" is another authority or office. A
 council's "standing body" is its secretariat. A party organisation "covers" a unit if its
-rating counts for that unit.
+rating counts for that unit. `looks_ahead` lets a command have an effective date in the future.
 """
 
 from collections.abc import Mapping
@@ -11,15 +11,15 @@ from typing import Annotated
 
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import (
-    new,
-    registered_units,
+    check_registered_units,
+    on_new_stream,
     require_registered,
     require_unused_code,
-    with_namesakes,
+    with_duplicate_notices,
 )
-from ledger.acts.needed import NeededWhen, Paper
 from ledger.acts.offering import Offering
 from ledger.acts.organising.clusters import EndsMemberships, record_with_departures
+from ledger.acts.required_fields import NeededWhen, Paper
 from ledger.acts.rights import (
     CITY,
     COUNCIL,
@@ -71,7 +71,7 @@ StandingCode = Annotated[
     about="cluster.members",
     may=(CITY, REGISTRY),
     looks_ahead=True,
-    offer=Offering(creates=("council",), numbered="HD"),
+    offer=Offering(creates=("council",), code_prefix="HD"),
 )
 def establish_council(
     desk: Desk,
@@ -84,7 +84,9 @@ def establish_council(
 ) -> Receipt:
     """Record a further council; the first comes with the ledger itself."""
     return desk.on(Council, code).decide(
-        new(lambda c: c.establish(name, level=level, from_day=from_day, document=document)),
+        on_new_stream(
+            lambda c: c.establish(name, level=level, from_day=from_day, document=document)
+        ),
         relies_on=require_unused_code(desk, "council", code),
     )
 
@@ -163,7 +165,7 @@ def keep_ledger_from(desk: Desk, council: CouncilCode, *, kept_from: KeptFrom) -
     records="body.registered",
     may=(REGISTRY,),
     looks_ahead=True,
-    offer=Offering(creates=("body", "behalf"), numbered="CQ"),
+    offer=Offering(creates=("body", "behalf"), code_prefix="CQ"),
 )
 def register_body(
     desk: Desk,
@@ -179,7 +181,7 @@ def register_body(
     if under is not None:
         require_registered(desk, [under], "under", "body")
     return desk.on(Body, code).decide(
-        new(
+        on_new_stream(
             lambda b: b.register(name, kind=kind, from_day=from_day, under=under, document=document)
         ),
         relies_on=require_unused_code(desk, "body", code),
@@ -291,7 +293,7 @@ def end_body_binding(
     about="cluster.members",
     may=(REGISTRY,),
     looks_ahead=True,
-    offer=Offering(creates=("unit",), numbered="DV"),
+    offer=Offering(creates=("unit",), code_prefix="DV"),
 )
 def register_unit(
     desk: Desk,
@@ -305,14 +307,14 @@ def register_unit(
 ) -> Receipt:
     """Register a unit under a new code; a notice says if it may be a duplicate."""
     receipt = desk.on(Unit, code).decide(
-        new(
+        on_new_stream(
             lambda unit: unit.register(
                 name, kind=kind, from_day=from_day, organisation=organisation, document=document
             )
         ),
         relies_on=require_unused_code(desk, "unit", code),
     )
-    return with_namesakes(desk, receipt)
+    return with_duplicate_notices(desk, receipt)
 
 
 @act(
@@ -359,7 +361,7 @@ def dissolve_unit(
     end_memberships: EndsMemberships = True,
 ) -> Receipt:
     """Dissolve a unit, naming its successors; by default it also leaves its cluster."""
-    registered_units(desk, successors, "successors")
+    check_registered_units(desk, successors, "successors")
     dissolving = Act(
         Unit,
         UNIT_STREAM.format(unit=unit),
@@ -377,7 +379,7 @@ def dissolve_unit(
     about="party.condition",
     may=(REGISTRY, PARTY_ORG_COMMITTEE, PARTY_COMMITTEE),
     looks_ahead=True,
-    offer=Offering(creates=("party-organisation", "organisation"), numbered="TCD"),
+    offer=Offering(creates=("party-organisation", "organisation"), code_prefix="TCD"),
 )
 def register_organisation(
     desk: Desk,
@@ -391,7 +393,9 @@ def register_organisation(
     """Register a party organisation; `managed_by` is the committee that rates it."""
     require_registered(desk, [managed_by], "managed_by", "body")
     return desk.on(PartyOrganisation, code).decide(
-        new(lambda o: o.register(name, managed_by=managed_by, from_day=from_day, document=document))
+        on_new_stream(
+            lambda o: o.register(name, managed_by=managed_by, from_day=from_day, document=document)
+        )
     )
 
 
@@ -440,11 +444,11 @@ def cover_unit(
     assumed: tuple[str, ...] | None = None,
 ) -> Receipt:
     """Record that a party organisation covers a unit. `assumed` lists the defaulted fields."""
-    registered_units(desk, [unit], "unit")
+    check_registered_units(desk, [unit], "unit")
     stream = ORGANISATION_STREAM.format(organisation=organisation)
     states = desk.ledger.states(PartyOrganisation)
     organisations = [other for code, other in states.items() if code != organisation]
-    elsewhere = covered_elsewhere(states, organisation, unit, from_day, to_day)
+    elsewhere = other_covering_organisation(states, organisation, unit, from_day, to_day)
 
     def decision(state: PartyOrganisation) -> UnitCovered:
         return state.cover(
@@ -465,7 +469,7 @@ def cover_unit(
     )
 
 
-def covered_elsewhere(
+def other_covering_organisation(
     organisations: Mapping[str, PartyOrganisation],
     excluded_code: str,
     unit: str,
@@ -474,7 +478,9 @@ def covered_elsewhere(
 ) -> str | None:
     """Return the code of another organisation that covers the unit in the period, or None."""
     covering = (
-        code for code, state in organisations.items() if state.coverages.clash(unit, first, last)
+        code
+        for code, state in organisations.items()
+        if state.coverages.overlapping(unit, first, last)
     )
     return next((code for code in covering if code != excluded_code), None)
 

@@ -9,21 +9,21 @@ from hashlib import sha256
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.required_fields import Needed, NeededWhen
 from ledger.acts.rights import ADMIN, REGISTRY
 from ledger.aggregates.council import Council
-from ledger.aggregates.issued_regulation import NO_PAPER, IssuedRegulation, OwnNames
+from ledger.aggregates.issued_regulation import PLACEHOLDER_DOCUMENT, IssuedRegulation, OwnNames
 from ledger.journal.journal import Receipt
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
 from ledger.kernel.terms import CouncilCode, Document
 from ledger.kernel.values import Sha256, Text
-from ledger.questions.organising.taking_over import proposed_names
+from ledger.questions.organising.regulation_takeover import proposed_names
 from ledger.regulation_files.check import check
 from ledger.rulebook.regulation import SHIPPED, Regulation
-from ledger.rulebook.validity import newer_law
+from ledger.rulebook.validity import newer_law_warnings
 
-_SHORTEST = """id = "quy-che-2026"
+_EXAMPLE_FILE = """id = "quy-che-2026"
 title = "Quy chế thi đua năm 2026"
 valid_from = 2026-01-01
 paper = { issuer = "UBND xã Mẫu", symbol = "QĐ-UBND", year = 2026, subject = "Quy chế thi đua" }
@@ -43,7 +43,8 @@ def issue(
     desk: Desk,
     *,
     text: Annotated[
-        str, Called("Tệp quy định", "Toàn bộ nội dung của tệp quy định, tối đa 1 MB.", _SHORTEST)
+        str,
+        Called("Tệp quy định", "Toàn bộ nội dung của tệp quy định, tối đa 1 MB.", _EXAMPLE_FILE),
     ],
     council: Annotated[
         CouncilCode | None, NeededWhen("khi Thường trực phục vụ nhiều Hội đồng")
@@ -59,7 +60,7 @@ def issue(
         Called(
             "Mã kiểm SHA-256",
             "Do nơi ban hành báo.",
-            sha256(_SHORTEST.encode()).hexdigest(),
+            sha256(_EXAMPLE_FILE.encode()).hexdigest(),
         ),
         NeededWhen("khi tiếp nhận"),
     ] = None,
@@ -83,18 +84,18 @@ def issue(
     """
     _check_takeover(desk, text, digest, taken_from, own_names)
     report = check(text)
-    wrong = [f"dòng {f.line}: {f.says}" if f.line else f.says for f in report.faults]
-    for says in wrong:
+    errors = [f"dòng {f.line}: {f.says}" if f.line else f.says for f in report.faults]
+    for says in errors:
         desk.faults.add(Refused(says, field="text"))
     if (rules := report.rules) is None:
-        raise Refused(wrong[0], field="text")
+        raise Refused(errors[0], field="text")
     if document is None and rules.paper and rules.paper.unwritten:
-        document = NO_PAPER
+        document = PLACEHOLDER_DOCUMENT
     regulations = {state.code(1): state for state in desk.ledger.regulations.issued_regulations()}
-    notices = [*newer_law(rules)]
+    notices = [*newer_law_warnings(rules)]
     if taken_from and rules.replaces and rules.replaces not in SHIPPED:
-        rules = rules.model_copy(update={"replaces": _in_place_of(rules, regulations)})
-        if not rules.replaces and desk.ledger.regulations.taken_over():
+        rules = rules.model_copy(update={"replaces": _local_predecessor_id(rules, regulations)})
+        if not rules.replaces and desk.ledger.regulations.imported_ids():
             notices.append("Sổ không có bản mà quy định này sửa, nên nó không thay thế bản nào.")
     predecessor = regulations.get(rules.replaces or "")
     council = council or _authors_council(desk) or (predecessor.council if predecessor else None)
@@ -120,7 +121,7 @@ def _check_takeover(
     desk: Desk, text: str, digest: str | None, taken_from: str | None, own_names: OwnNames | None
 ) -> None:
     """Add errors unless another office's file comes with its origin and a matching digest."""
-    if digest and (says := other_digest(text.encode(errors="surrogatepass"), digest)):
+    if digest and (says := digest_mismatch_message(text.encode(errors="surrogatepass"), digest)):
         desk.faults.add(Refused(says, field="digest"))
     desk.faults.check(
         bool(digest or not taken_from), "phải ghi mã kiểm mà nơi ban hành đã báo", field="digest"
@@ -132,7 +133,7 @@ def _check_takeover(
     )
 
 
-def other_digest(file: bytes, digest: str) -> str | None:
+def digest_mismatch_message(file: bytes, digest: str) -> str | None:
     """Return a Vietnamese error message if the file's SHA-256 is not `digest`, else None."""
     if sha256(file).hexdigest() == digest:
         return None
@@ -142,7 +143,9 @@ def other_digest(file: bytes, digest: str) -> str | None:
     )
 
 
-def _in_place_of(rules: Regulation, regulations: dict[str, IssuedRegulation]) -> str | None:
+def _local_predecessor_id(
+    rules: Regulation, regulations: dict[str, IssuedRegulation]
+) -> str | None:
     """Return the ID of the local regulation that an imported revision replaces.
 
     That is the version that it names, or that version's latest replacement. Return None if the
@@ -177,7 +180,10 @@ def _authors_council(desk: Desk) -> str | None:
 def _check_replaceable(
     desk: Desk, rules: Regulation, council: str | None, regulations: dict[str, IssuedRegulation]
 ) -> None:
-    """Add an error unless what a regulation replaces is the council's, and not yet replaced."""
+    """Add an error if the regulation that `rules` replaces cannot be replaced.
+
+    It must be this council's or serve all councils, and have no replacement yet for this council.
+    """
     replaceable_codes = [
         code for code, state in regulations.items() if state.council in {None, council}
     ]

@@ -17,18 +17,18 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
-from ledger.acts.faults import named_by
+from ledger.acts.faults import with_errors_at_field
 from ledger.acts.lookups import (
-    new,
-    registered_units,
+    check_registered_units,
+    on_new_stream,
     require_registered,
     require_unused_code,
-    with_namesakes,
+    with_duplicate_notices,
 )
-from ledger.acts.needed import Paper
 from ledger.acts.offering import Offering
 from ledger.acts.organising.clusters import EndsMemberships, record_with_departures
 from ledger.acts.policy import require
+from ledger.acts.required_fields import Paper
 from ledger.acts.rights import CITY, REGISTRY
 from ledger.acts.scope import resolve
 from ledger.aggregates.body import Body, BodyAbove, BodyRegistered, KindOfBody
@@ -39,12 +39,12 @@ from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.terms import Name, NewCode, ToDay
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import ONE_DAY, Code, DocumentRef, Value
-from ledger.rulebook.binding import Names
-from ledger.rulebook.succession import Share, Transfer, given_by, taken_by
+from ledger.rulebook.binding import NameHistory
+from ledger.rulebook.succession import Share, Transfer, shares_by_predecessor, shares_by_successor
 
-MEMBERS = clause_about("cluster.members")
-UNITS = "Ghi nhận sáp nhập, chia tách đơn vị"
-BODIES = "Ghi nhận sáp nhập, chia tách cơ quan"
+MEMBERSHIP_CLAUSE = clause_about("cluster.members")
+REORGANISE_UNITS_TITLE = "Ghi nhận sáp nhập, chia tách đơn vị"
+REORGANISE_BODIES_TITLE = "Ghi nhận sáp nhập, chia tách cơ quan"
 
 Transfers = Annotated[
     tuple[Transfer, ...],
@@ -91,12 +91,12 @@ NewBodies = Annotated[
 @act(
     "unit.reorganise",
     "unit-reorganisations",
-    says=UNITS,
+    says=REORGANISE_UNITS_TITLE,
     records="unit.dissolved unit.divided unit.inherited",
     about="cluster.members",
     may=(CITY, REGISTRY),
     looks_ahead=True,
-    offer=Offering(creates=("unit",), numbered="DV"),
+    offer=Offering(creates=("unit",), code_prefix="DV"),
 )
 def reorganise_units(
     desk: Desk,
@@ -113,29 +113,44 @@ def reorganise_units(
     A standing body reorganises the units of its own council only; the City does so across councils.
     Unless `end_memberships` is false, the units that end also leave their clusters.
     """
-    paper = _paper(desk, document, MEMBERS)
-    starts = {n.code: _beginning_unit(n, to_day + ONE_DAY, paper) for n in new}
-    _check_sides(desk, transfers, [n.code for n in new], continuing, MEMBERS)
+    paper = _require_document(desk, document, MEMBERSHIP_CLAUSE)
+    starts = {n.code: _unit_registration(n, to_day + ONE_DAY, paper) for n in new}
+    _check_sides(desk, transfers, [n.code for n in new], continuing, MEMBERSHIP_CLAUSE)
     existing_codes = [c for c in _transfer_codes(transfers) if c not in starts]
-    registered_units(desk, existing_codes, "transfers", _first_indexes(transfers, existing_codes))
+    check_registered_units(
+        desk, existing_codes, "transfers", _first_indexes(transfers, existing_codes)
+    )
     desk.faults.refuse()
     for code in existing_codes:
         scope = resolve(desk.ledger, {"unit": code}, desk.mandate.on)
-        require(desk.ledger, UNITS, MEMBERS, (CITY, REGISTRY), *desk.in_office, scope)
-    acts, relies_on = _acts(desk, Unit, "unit", transfers, to_day, starts, continuing, paper)
-    leaving = [code for code in given_by(transfers) if end_memberships and code not in continuing]
+        require(
+            desk.ledger,
+            REORGANISE_UNITS_TITLE,
+            MEMBERSHIP_CLAUSE,
+            (CITY, REGISTRY),
+            *desk.actor_to_authorise,
+            scope,
+        )
+    acts, relies_on = _reorganisation_acts(
+        desk, Unit, "unit", transfers, to_day, starts, continuing, paper
+    )
+    leaving = [
+        code
+        for code in shares_by_predecessor(transfers)
+        if end_memberships and code not in continuing
+    ]
     receipt = record_with_departures(desk, acts, leaving, to_day, paper, relies_on)
-    return with_namesakes(desk, receipt)
+    return with_duplicate_notices(desk, receipt)
 
 
 @act(
     "body.reorganise",
     "body-reorganisations",
-    says=BODIES,
+    says=REORGANISE_BODIES_TITLE,
     records="body.dissolved body.divided body.inherited",
     may=(CITY, REGISTRY),
     looks_ahead=True,
-    offer=Offering(creates=("body",), numbered="CQ"),
+    offer=Offering(creates=("body",), code_prefix="CQ"),
 )
 def reorganise_bodies(
     desk: Desk,
@@ -147,25 +162,27 @@ def reorganise_bodies(
     document: Paper = None,
 ) -> Receipt:
     """Let other bodies succeed these after a last day; roles are ended by separate acts."""
-    paper = _paper(desk, document, None)
-    starts = {n.code: _beginning_body(n, to_day + ONE_DAY, paper) for n in new}
+    paper = _require_document(desk, document, None)
+    starts = {n.code: _body_registration(n, to_day + ONE_DAY, paper) for n in new}
     _check_sides(desk, transfers, [n.code for n in new], continuing, None)
     existing_codes = [c for c in _transfer_codes(transfers) if c not in starts]
     require_registered(
         desk, existing_codes, "transfers", "body", places=_first_indexes(transfers, existing_codes)
     )
     require_registered(desk, [None if n.under in starts else n.under for n in new], "new", "body")
-    acts, relies_on = _acts(desk, Body, "body", transfers, to_day, starts, continuing, paper)
+    acts, relies_on = _reorganisation_acts(
+        desk, Body, "body", transfers, to_day, starts, continuing, paper
+    )
     return desk.record(acts, relies_on=relies_on)
 
 
-def _beginning_unit(
+def _unit_registration(
     new: NewUnit, first: date, paper: DocumentRef
 ) -> Callable[[Unit], UnitRegistered]:
     return lambda u: u.register(new.name, kind=new.kind, from_day=first, document=paper)
 
 
-def _beginning_body(
+def _body_registration(
     new: NewBody, first: date, paper: DocumentRef
 ) -> Callable[[Body], BodyRegistered]:
     return lambda body: body.register(
@@ -173,8 +190,8 @@ def _beginning_body(
     )
 
 
-def _paper(desk: Desk, document: DocumentRef | None, under: str | None) -> DocumentRef:
-    return desk.faults.basis(
+def _require_document(desk: Desk, document: DocumentRef | None, under: str | None) -> DocumentRef:
+    return desk.faults.require_justification(
         document,
         "sáp nhập, chia tách phải dẫn nghị quyết hoặc quyết định của cấp có thẩm quyền",
         under=under,
@@ -184,11 +201,13 @@ def _paper(desk: Desk, document: DocumentRef | None, under: str | None) -> Docum
 
 def _transfer_codes(transfers: Sequence[Transfer]) -> tuple[str, ...]:
     """Return every code that the transfers name, predecessors first, each once."""
-    return tuple(dict.fromkeys([*given_by(transfers), *taken_by(transfers)]))
+    return tuple(
+        dict.fromkeys([*shares_by_predecessor(transfers), *shares_by_successor(transfers)])
+    )
 
 
 def _first_indexes(transfers: Sequence[Transfer], codes: Sequence[str]) -> list[int]:
-    """Return for each code the first of the transfers that names it."""
+    """Return for each code the index of the first transfer that names it, for error paths."""
     pairs = [(t.predecessor, t.successor) for t in transfers]
     return [next(n for n, sides in enumerate(pairs) if code in sides) for code in codes]
 
@@ -201,10 +220,10 @@ def _check_sides(
     clause: str | None,
 ) -> None:
     """Add errors for contradictions about which organisations are new, end, or continue."""
-    old = given_by(transfers)
-    heirs = taken_by(transfers)
+    old = shares_by_predecessor(transfers)
+    heirs = shares_by_successor(transfers)
     faults = desk.faults
-    faults.once(new, field="new")
+    faults.check_unique(new, field="new")
     for index, code in enumerate(new):
         faults.check(
             code in heirs and code not in old,
@@ -230,7 +249,7 @@ def _check_sides(
         )
 
 
-def _acts[S: Unit | Body](
+def _reorganisation_acts[S: Unit | Body](
     desk: Desk,
     kind: type[S],
     noun: str,
@@ -244,8 +263,8 @@ def _acts[S: Unit | Body](
 
     `starts` maps the code of each new organisation to the decision that registers it.
     """
-    given_shares = given_by(transfers)
-    taken_over = taken_by(transfers)
+    given_shares = shares_by_predecessor(transfers)
+    taken_over = shares_by_successor(transfers)
     relies_on: dict[str, int] = {}
     for index, code in enumerate(starts):
         with desk.faults.at("new", index):
@@ -256,18 +275,18 @@ def _acts[S: Unit | Body](
         def decide(state: S) -> list[Event]:
             if code not in starts:
                 return [
-                    *_giving(
+                    *_handover_events(
                         state, given_shares.get(code), to_day, paper, goes_on=code in continuing
                     ),
-                    *_taking(state, taken_over.get(code), to_day, paper),
+                    *_inheritance_events(state, taken_over.get(code), to_day, paper),
                 ]
-            registration = new(starts[code])(state)
+            registration = on_new_stream(starts[code])(state)
             first = to_day + ONE_DAY
             # Apply the registration by hand, so that the new organisation can inherit at once.
             new_state = replace(
-                state, from_day=first, names=Names().borne(registration.name, first)
+                state, from_day=first, names=NameHistory().with_name(registration.name, first)
             )
-            return [registration, *_taking(new_state, taken_over[code], to_day, paper)]
+            return [registration, *_inheritance_events(new_state, taken_over[code], to_day, paper)]
 
         return decide
 
@@ -276,7 +295,7 @@ def _acts[S: Unit | Body](
         Act(
             kind,
             f"{noun}/{code}",
-            named_by("transfers", inner_fields, decision(code)),
+            with_errors_at_field("transfers", inner_fields, decision(code)),
             caused_by=0 if index else None,
         )
         for index, code in enumerate(_transfer_codes(transfers))
@@ -284,7 +303,7 @@ def _acts[S: Unit | Body](
     return acts, relies_on
 
 
-def _giving(
+def _handover_events(
     state: Unit | Body,
     shares: Sequence[Share] | None,
     to_day: date,
@@ -304,7 +323,7 @@ def _giving(
     return [state.dissolve(to_day=to_day, shares=shares, document=paper)]
 
 
-def _taking(
+def _inheritance_events(
     state: Unit | Body, shares: Sequence[Share] | None, to_day: date, paper: DocumentRef
 ) -> list[Event]:
     if shares is None:

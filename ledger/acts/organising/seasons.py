@@ -1,13 +1,13 @@
-"""Acts on a season (năm thi đua): opened, put under a regulation, closed."""
+"""Commands to open a season (năm thi đua, a year of competition), adopt its rules, and close it."""
 
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import new
-from ledger.acts.needed import Reason
+from ledger.acts.lookups import on_new_stream
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import Reason
 from ledger.acts.rights import STANDING_BODY
 from ledger.aggregates.season import (
     EndsOn,
@@ -59,12 +59,12 @@ def open_season(
     With a regulation, the season adopts it in the same act, from the first day that both have.
     """
     stream = SEASON.format(season=code)
-    opening: Callable[[Season], SeasonOpened] = new(
+    opening: Callable[[Season], SeasonOpened] = on_new_stream(
         lambda s: s.open(name, kind=kind, starts_on=starts_on, ends_on=ends_on, council=council)
     )
     if regulation is None:
         return desk.decide(Season, stream, opening)
-    adoptable = _to_adopt(desk, regulation, council)
+    adoptable = _require_adoptable(desk, regulation, council)
 
     def open_and_adopt(season: Season) -> list[SeasonOpened | RegulationAdopted]:
         opening_event = opening(season)
@@ -84,8 +84,8 @@ def open_season(
     return desk.decide(Season, stream, open_and_adopt, relies_on=adoptable.relies_on)
 
 
-def _to_adopt(desk: Desk, regulation: str, council: str | None) -> Adoptable:
-    """Return a regulation for a council's season. Refused: it cannot be adopted."""
+def _require_adoptable(desk: Desk, regulation: str, council: str | None) -> Adoptable:
+    """Return a regulation that a council's season may adopt, or raise Refused."""
     try:
         return desk.ledger.regulations.to_adopt(regulation, council)
     except Unknown as unknown:
@@ -112,7 +112,7 @@ def adopt(
     document: Document | None = None,
 ) -> Receipt:
     """Adopt the regulation that applies to the season from a date on."""
-    adoptable = _to_adopt(desk, regulation, desk.scope.council)
+    adoptable = _require_adoptable(desk, regulation, desk.scope.council)
     return desk.on(Season, season).decide(
         lambda s: adoptable.adopted_by(s, from_day, document), relies_on=adoptable.relies_on
     )

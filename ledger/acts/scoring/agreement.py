@@ -1,26 +1,37 @@
-"""Acts that lock and settle figures: the cluster agrees, the council verifies or determines."""
+"""Commands that finalise points: the cluster agrees them, the council verifies or sets them.
+
+A "card" is a unit's scorecard, a "line" one criterion, and a "figure" its points. `@act` registers
+a command, `may` lists who can run it, and `offer` says when the UI offers it. `desk` is the
+command's context. `relies_on` holds the versions of other streams that must not have changed.
+`other_matter` confirms that a deduction does not repeat an earlier one citing the same document.
+"""
 
 from typing import Annotated
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.faults import at_places, of_part
-from ledger.acts.lookups import cluster_meeting, scoring_kind, with_cards_here, with_groups
-from ledger.acts.needed import NeededWhen, Paper, Reason, Seen
+from ledger.acts.faults import with_line_paths, with_path_prefix
+from ledger.acts.lookups import check_handled_units, cluster_meeting, scoring_kind, with_groups
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, Offering
+from ledger.acts.required_fields import NeededWhen, Paper, Reason, Seen
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.acts.scoring.cited_numbers import CitedNumbers
-from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
-from ledger.acts.scoring.repeated_cuts import (
+from ledger.acts.scoring.determinations import CitedPapers, Withdrawals, build_determination
+from ledger.acts.scoring.repeated_deductions import (
     OtherMatter,
     PointCut,
-    places_of_cited,
-    refuse_repeated,
+    cited_reprimand_keys,
+    refuse_repeated_deductions,
 )
-from ledger.acts.scoring.scorecards import CARD, OF_UNIT
+from ledger.acts.scoring.scorecards import CARD_STREAM, SCORECARD_PATH
 from ledger.aggregates.scorecard import CardStage, Scorecard, ScoresAgreed
-from ledger.aggregates.scorecard.stages import LOCKED, TAKES, before_agreement, before_council
+from ledger.aggregates.scorecard.stages import (
+    LOCKED_STAGES,
+    RECOMPUTABLE_STAGES,
+    stages_ready_for_agreement,
+    stages_ready_for_council,
+)
 from ledger.aggregates.scorecard.terms import ForOther, Unsettled
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.fields import Called
@@ -36,7 +47,7 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.values import Value
 
-AGREED_FOR_GOOD = (
+AGREEMENT_LOCK_WARNING = (
     "Sau khi thống nhất, cụm, khối không điều chỉnh được điểm nữa; chỉ Hội đồng TĐKT còn quyết "
     "định được."
 )
@@ -58,11 +69,11 @@ class Agreed(Value):
     about="score.agree",
     may=(HEAD, DELEGATED),
     ends_with_season=True,
-    locks=AGREED_FOR_GOOD,
+    locks=AGREEMENT_LOCK_WARNING,
     then=("year.report-agreed-scores", "scorecard.verify"),
     stages={CardStage.REVIEWED},
     offer=Offering(
-        stages=before_agreement,
+        stages=stages_ready_for_agreement,
         cards=lambda card, _: card.leaves,
         needs=(AGREEING,),
         meetings=AT_PREPARATORY,
@@ -87,12 +98,11 @@ def agree(
     del cluster  # it is the scope
     kind = scoring_kind(desk, season, meeting)
     meeting_state = cluster_meeting(desk, season, meeting, kind)
-    meeting_stream, quorate = (
-        (meeting_state.stream, meeting_state.quorate) if meeting_state else (None, True)
-    )
+    meeting_stream = meeting_state.stream if meeting_state else None
+    quorate = meeting_state.quorate if meeting_state else True
     units = [c.unit for c in cards]
-    desk.faults.once(units, field="cards")
-    cluster_units = with_cards_here(desk, units, "cards")
+    desk.faults.check_unique(units, field="cards")
+    cluster_units = check_handled_units(desk, units, "cards")
 
     def agreeing(index: int, entry: Agreed) -> Act[Scorecard]:
         def decision(card: Scorecard) -> ScoresAgreed:
@@ -107,8 +117,8 @@ def agree(
                 at_conference=kind == "YEAREND",
             )
 
-        stream = CARD.format(season=season, unit=entry.unit)
-        return Act(Scorecard, stream, of_part(decision, "cards", index))
+        stream = CARD_STREAM.format(season=season, unit=entry.unit)
+        return Act(Scorecard, stream, with_path_prefix(decision, "cards", index))
 
     acts = [agreeing(index, card) for index, card in enumerate(cards) if card.unit in cluster_units]
     return desk.record(
@@ -118,14 +128,14 @@ def agree(
 
 @act(
     "scorecard.verify",
-    OF_UNIT + "/verifications",
+    SCORECARD_PATH + "/verifications",
     says="Thẩm định điểm",
     records="scorecard.verified",
     about="score.council",
     may=(COUNCIL, STANDING_BODY),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages={CardStage.AGREED},
-    offer=Offering(stages=before_council, cards=lambda card, _: card.leaves),
+    offer=Offering(stages=stages_ready_for_council, cards=lambda card, _: card.leaves),
 )
 def verify(
     desk: Desk, season: SeasonCode, unit: UnitCode, *, document: Document | None = None
@@ -147,18 +157,20 @@ class Determined(Value):
 
 @act(
     "scorecard.determine",
-    OF_UNIT + "/determinations",
+    SCORECARD_PATH + "/determinations",
     says="Hội đồng quyết định điểm",
     records="scorecard.council-score-determined",
     about="score.council",
     may=(COUNCIL,),
-    stream=CARD,
+    stream=CARD_STREAM,
     locks=(
         "Điểm Hội đồng đã quyết định thì đơn vị và cụm, khối không sửa được; chỉ một quyết "
         "định khác của Hội đồng thay được."
     ),
     offer=Offering(
-        stages=lambda _: TAKES | LOCKED | {CardStage.RETURNED, CardStage.CLOSED},
+        stages=lambda _: (
+            RECOMPUTABLE_STAGES | LOCKED_STAGES | {CardStage.RETURNED, CardStage.CLOSED}
+        ),
         cards=lambda card, _: card.leaves,
     ),
 )
@@ -185,18 +197,21 @@ def determine(  # noqa: PLR0913 — each is a field of the body
     A cut takes its points for the `reprimands` that it cites, and a raise gives theirs back. To
     answer the withdrawal of one that cost points, name its position in `withdrawals` (R-28).
     """
-    desk.faults.once((line.criterion for line in lines), field="lines")
+    desk.faults.check_unique((line.criterion for line in lines), field="lines")
     if not other_matter:
-        grounds = reason, [document], cited_numbers, places_of_cited(season, reprimands)
+        grounds = reason, [document], cited_numbers, cited_reprimand_keys(season, reprimands)
         cuts = (PointCut(n.criterion, n.seen, n.points, *grounds) for n in lines if not n.itemises)
-        refuse_repeated(desk, desk.state(Scorecard, Scorecard.stream_id(season, unit)), cuts)
-    decision, relies_on = determining(
+        refuse_repeated_deductions(
+            desk, desk.state(Scorecard, Scorecard.stream_id(season, unit)), cuts
+        )
+    decision, relies_on = build_determination(
         desk, unit, lines, reprimands=dict(enumerate(reprimands)),
         withdrawals=dict(enumerate(withdrawals)), document=document, reason=reason,
         cited_numbers=cited_numbers, for_other=for_other,
         itemises={line.criterion: line.itemises for line in lines},
     )  # fmt: skip
-    last = {line.criterion: n for n, line in enumerate(lines)}
+    last_indexes = {line.criterion: index for index, line in enumerate(lines)}
+    error_paths = [("lines", index) for index in last_indexes.values()]
     return desk.on(Scorecard, season, unit).decide(
-        at_places(decision, "lines", [("lines", n) for n in last.values()]), relies_on=relies_on
+        with_line_paths(decision, "lines", error_paths), relies_on=relies_on
     )

@@ -1,22 +1,21 @@
 """Confirmations (cùng rà soát): the Deputy confirms what the Head changed alone in the review.
 
-B.II.2 has both review together. The Head's change stands at once; a missing confirmation is a
-finding and hinders nothing.
+Clause B.II.2 has a cluster's Head and Deputy review its members' scorecards (cards) together. The
+Head's change is valid at once; a missing confirmation is reported as a finding and blocks nothing.
 """
 
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.faults import of_part
-from ledger.acts.guard import card_takes
-from ledger.acts.lookups import cards_here, with_cards_here
-from ledger.acts.needed import NeededWhen
+from ledger.acts.faults import with_path_prefix
+from ledger.acts.guard import card_allows
+from ledger.acts.lookups import CLUSTER_PATH, check_handled_units, handled_units
 from ledger.acts.offering import HEADS, Offering
+from ledger.acts.required_fields import NeededWhen
 from ledger.acts.rights import DEPUTY, HEAD
-from ledger.acts.scoring.review import OF_CLUSTER
-from ledger.acts.scoring.scorecards import CARD
-from ledger.acts.scoring.whole_cluster import Units
-from ledger.aggregates.scorecard import ChangesConfirmed, Scorecard, head_alone
+from ledger.acts.scoring.bulk_commands import Units
+from ledger.acts.scoring.scorecards import CARD_STREAM
+from ledger.aggregates.scorecard import ChangesConfirmed, Scorecard, head_only_changes
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
@@ -30,12 +29,12 @@ _CONFIRM = "cluster.confirm-changes"
 
 @act(
     _CONFIRM,
-    OF_CLUSTER + "/change-confirmations",
+    CLUSTER_PATH + "/change-confirmations",
     says="Xác nhận đã cùng cụm, khối trưởng rà soát",
     records="scorecard.changes-confirmed",
     about="score.review",
     may=(DEPUTY, HEAD),
-    offer=Offering(needs=(HEADS,), cards=lambda card, _: head_alone(card.past).waiting),
+    offer=Offering(needs=(HEADS,), cards=lambda card, _: head_only_changes(card.past).unconfirmed),
     entering="FILE",
 )
 def confirm_changes(
@@ -54,24 +53,24 @@ def confirm_changes(
 
     The Head may record it from a document that both signed.
     """
-    del cluster  # it is the scope
-    desk.faults.once(units, field="units")
-    cluster_units = with_cards_here(desk, units, "units")
+    del cluster  # already resolved in `desk.scope`
+    desk.faults.check_unique(units, field="units")
+    cluster_units = check_handled_units(desk, units, "units")
     needs_document = desk.mandate.by.role is Role.HEAD
 
     def confirming(card: Scorecard) -> ChangesConfirmed:
         return card.confirm_changes(document=document, needs_document=needs_document)
 
     decisions = [
-        (unit, of_part(confirming, "units", index))
+        (unit, with_path_prefix(confirming, "units", index))
         for index, unit in enumerate(units)
         if unit in cluster_units
     ]
     if not units:
-        streams = [CARD.format(season=season, unit=unit) for unit in cards_here(desk)]
+        streams = [CARD_STREAM.format(season=season, unit=unit) for unit in handled_units(desk)]
         cards, rules = desk.states(Scorecard, streams), desk.scope.rules
         decisions = [
-            (card.code(2), confirming) for card in cards if card_takes(_CONFIRM, card, rules)
+            (card.unit, confirming) for card in cards if card_allows(_CONFIRM, card, rules)
         ]
         if not decisions:
             raise Refused(
@@ -84,7 +83,7 @@ def confirm_changes(
             )
     return desk.record(
         [
-            Act(Scorecard, CARD.format(season=season, unit=unit), decide)
+            Act(Scorecard, CARD_STREAM.format(season=season, unit=unit), decide)
             for unit, decide in decisions
         ]
     )

@@ -1,4 +1,13 @@
-"""Commands for criteria sets (bộ tiêu chí), which a cluster's head issues for each group (B.I)."""
+"""Commands for criteria sets (bộ tiêu chí): the versioned tables by which units are scored.
+
+Units compete in clusters for a season (an emulation year). A cluster's Head issues one table for
+each group of its units (B.I); a table that names no units is for all of them. The "standing body"
+is the council's secretariat, which may record a table on another organisation's behalf. A
+regulation is either "shipped" with the program or "issued" by an office.
+
+`desk` is the command context, and `desk.mandate` says who acts, for whom and on which date.
+`relies_on` holds the versions of streams that must not have changed when the events are recorded.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -7,10 +16,10 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
-from ledger.acts.combined import Combined
-from ledger.acts.lookups import of_cluster, require_registered, rules
-from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.combined import CombinedCommand
+from ledger.acts.lookups import check_cluster_members, require_registered, rules
 from ledger.acts.offering import HEADS, Offering
+from ledger.acts.required_fields import NeededWhen, Reason
 from ledger.acts.rights import DELEGATED, HEAD
 from ledger.acts.scope import resolve
 from ledger.aggregates.body import BodyKind
@@ -27,7 +36,7 @@ from ledger.aggregates.criteria import (
     TableRows,
     WhenNotApplicable,
 )
-from ledger.aggregates.criteria.criteria import with_limits, with_tariff_line
+from ledger.aggregates.criteria.criteria import with_default_penalty_limits, with_tariff_line
 from ledger.aggregates.scorecard import SCORERS
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Role
@@ -55,14 +64,14 @@ from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.rulebook.regulation import Regulation
 
 CRITERIA = CriteriaSet.stream_template
-OF_GROUP = "seasons/{season}/clusters/{cluster}/criteria/{group}"
+GROUP_PATH = "seasons/{season}/clusters/{cluster}/criteria/{group}"
 
 IssueReason = Annotated[ReasonText | None, NeededWhen("khi ban hành lại bộ tiêu chí đã có")]
 
 
 @act(
     "criteria.issue",
-    OF_GROUP + "/issues",
+    GROUP_PATH + "/issues",
     says="Ban hành bộ tiêu chí",
     records="criteria.set-issued",
     about="criteria.scale",
@@ -123,38 +132,57 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     `tariff_line` adds a line for the regulation's tariffs to a table that has no deductions.
     A deduction without `max` gets the sum of the other maxima.
     """
-    criteria = with_limits(criteria)
+    criteria = with_default_penalty_limits(criteria)
     if tariff_line:
         criteria = with_tariff_line(criteria, rules(desk))
     _check_scorers(desk, criteria)
     draft = CriteriaDraft(
         criteria=criteria, units=units, bonus_inside=bonus_inside, not_applicable=not_applicable
     )
-    if not all_clusters:
-        return _issue(
-            _for_head(desk, season, cluster),
-            (season, cluster, group),
-            draft,
-            document=document,
-            reason=reason,
-            keep_exemptions=keep_exemptions,
+    if all_clusters:
+        stream_key = season, cluster, group
+        return _issue_for_all_clusters(
+            desk, stream_key, draft, document, reason, keep_exemptions=keep_exemptions
         )
+    return _issue(
+        _for_head(desk, season, cluster),
+        (season, cluster, group),
+        draft,
+        document=document,
+        reason=reason,
+        keep_exemptions=keep_exemptions,
+    )
+
+
+def _issue_for_all_clusters(
+    desk: Desk,
+    stream_key: tuple[str, str, str],
+    draft: CriteriaDraft,
+    document: DocumentRef | None,
+    reason: str | None,
+    *,
+    keep_exemptions: bool,
+) -> Receipt:
+    """Issue a table for one cluster and for every other that has none yet, atomically."""
+    season, cluster, group = stream_key
     if desk.mandate.by.role not in {Role.STANDING_BODY, Role.DISTRICT, Role.COUNCIL}:
+        # A cluster's Head or Deputy cannot issue for other clusters.
         raise Refused(
             f"chỉ {Role.STANDING_BODY.viet} ghi cho nhiều cụm, khối", field="all_clusters"
         )
-    if units:
+    if draft.units:  # a table for several clusters cannot name particular units
         raise Refused("bảng dùng cho nhiều cụm, khối thì không nêu riêng đơn vị", field="units")
     notices = list[str]()
-    if desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of:
+    if _is_secretariat_naming_nobody(desk):
         desk = _for_issuer(desk, document)
         author = desk.mandate.on_behalf_of or desk.mandate.by.body
+        # "The table is recorded in the name of …; if it is another's, choose that organisation"
         notices.append(
             f"bộ tiêu chí đứng tên {names_now(desk.ledger).get(author, author)}; "
             "nếu của nơi khác, hãy chọn ở «Ghi thay cơ quan khác»"
         )
-    transaction = Combined(desk)
-    for cluster_code in (cluster, *without_criteria(desk.ledger, season, but=cluster)):
+    transaction = CombinedCommand(desk)
+    for cluster_code in (cluster, *clusters_without_criteria(desk.ledger, season, but=cluster)):
         with transaction.part() as part:
             scope = resolve(
                 part.ledger, {"season": season, "cluster": cluster_code}, desk.mandate.on
@@ -172,13 +200,21 @@ def issue(  # noqa: PLR0913 — each is a field of the body
     return receipt._replace(notices=tuple(dict.fromkeys((*receipt.notices, *notices))))
 
 
+def _is_secretariat_naming_nobody(desk: Desk) -> bool:
+    """Return whether the standing body submits the command without saying on whose behalf."""
+    return desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of
+
+
 def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
-    """Return the context in which the standing body records on behalf of a cluster's head."""
-    is_own = desk.mandate.by.role is Role.STANDING_BODY and not desk.mandate.on_behalf_of
-    if not (is_own and desk.scope.rules.scoring.review):
+    """Return a context that credits the cluster's Head, if the standing body named no issuer.
+
+    A regulation without a review of scores has no Heads, so the context then stays as it is.
+    """
+    if not (_is_secretariat_naming_nobody(desk) and desk.scope.rules.scoring.review):
         return desk
-    state = desk.ledger.state(Cluster, cluster)
-    head = state.holder("HEAD", desk.scope.day(desk.mandate.on), season)
+    cluster_state = desk.ledger.state(Cluster, cluster)
+    day_in_season = desk.scope.day(desk.mandate.on)
+    head = cluster_state.holder("HEAD", day_in_season, season)
     role = Role.HEAD if head else None
     return replace(desk, mandate=replace(desk.mandate, on_behalf_of=head, represented=role))
 
@@ -186,26 +222,38 @@ def _for_head(desk: Desk, season: str, cluster: str) -> Desk:
 def _for_issuer(desk: Desk, document: DocumentRef | None) -> Desk:
     """Return a context that records a table for all clusters on behalf of its document's issuer.
 
-    If the document names no issuer, that is the office's committee. If it names neither the
-    committee nor the council, the table is recorded in the standing body's own name.
+    If the document names no issuer, that is the office's committee, provided there is exactly one.
+    If no committee or council results, the table is recorded in the standing body's own name.
     """
-    ledger, council = desk.ledger, desk.scope.council or ""
-    committees = {
-        body: name
-        for body, name in bodies_of_kinds(ledger, [BodyKind.DISTRICT]).items()
-        if council in (councils_served(ledger, body, desk.mandate.on, {}) or [council])
-    }
-    issuer = next(iter(committees)) if len(committees) == 1 else None
+    council = desk.scope.council or ""
+    committees = _committees_serving(desk, council)
+    # A document names its issuer outright, or by the initials in its number, as in 12/QĐ-UBND.
     if initials := document and issuer_initials(document.printed, document.issuer):
-        issuer = issuer_among(initials, committees | {council: names_now(ledger)[council]})
-    role = Role.COUNCIL if issuer == council else Role.DISTRICT if issuer else None
+        issuer = issuer_among(initials, committees | {council: names_now(desk.ledger)[council]})
+    else:
+        issuer = next(iter(committees)) if len(committees) == 1 else None
+    role = Role.DISTRICT if issuer else None
+    if issuer == council:
+        role = Role.COUNCIL
     return replace(desk, mandate=replace(desk.mandate, on_behalf_of=issuer, represented=role))
 
 
-def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
+def _committees_serving(desk: Desk, council: str) -> dict[str, str]:
+    """Return by code the names of the committees (`DISTRICT`) tied to this council, or to none."""
+    committees = {}
+    for body, name in bodies_of_kinds(desk.ledger, [BodyKind.DISTRICT]).items():
+        councils = councils_served(desk.ledger, body, desk.mandate.on, standing={})
+        if not councils or council in councils:
+            committees[body] = name
+    return committees
+
+
+def clusters_without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
     """Return the season's other clusters that have members and no table."""
-    sets = [*ledger.states(CriteriaSet, season).values()]
-    excluded_clusters = {but, *(table.code(2) for table in sets if table.latest)}
+    issued_sets = [
+        table for table in ledger.states(CriteriaSet, season).values() if table.latest_version
+    ]
+    excluded_clusters = {but, *(CriteriaSet.part(table.stream, "cluster") for table in issued_sets)}
     return [
         cluster for cluster in units_in_season(ledger, season) if cluster not in excluded_clusters
     ]
@@ -213,7 +261,7 @@ def without_criteria(ledger: Ledger, season: str, *, but: str) -> list[str]:
 
 @act(
     "criteria.clone",
-    OF_GROUP + "/clones",
+    GROUP_PATH + "/clones",
     says="Chép bộ tiêu chí của năm trước",
     about="criteria.scale",
     may=(HEAD, DELEGATED),
@@ -259,10 +307,11 @@ def clone(  # noqa: PLR0913 — each is a field of the body
         season=from_season, cluster=from_cluster or cluster, group=from_group or group
     )
     source = desk.state(CriteriaSet, source_stream)
-    version = from_version or source.latest
+    version = from_version or source.latest_version
     if (table := source.sets.get(version)) is None:
+        # "There is no such table (or version) to copy". Blame the version only if the table exists.
         version_text = f", lần {from_version}," if from_version else ""
-        field = "from_version" if from_version and source.latest else "from_season"
+        field = "from_version" if from_version and source.latest_version else "from_season"
         raise Refused(
             f"chưa có {viet_stream(source_stream)}{version_text} để chép",
             under=clause_about("criteria.scale"),
@@ -290,30 +339,45 @@ def carry_over(
 ) -> Receipt:
     """Issue a criteria table in another season, recording its first issuer and document."""
     _check_scorers(desk, draft.criteria)
-    entry = _issues(desk, source.stream)[source.latest]
-    while (first := entry.facts).origin and not first.document:
-        earlier = _issues(desk, first.origin.criteria).get(first.origin.version)
-        if not earlier or earlier.order >= entry.order:  # the original was declared an error
-            break
-        entry = earlier
+    original = _original_issue(desk, source)
     origin = Origin(
-        criteria=source.stream, version=source.latest, issuer=entry.on_behalf_of or entry.by.body,
-        document=first.document or entry.source, changed=draft.criteria != first.criteria or None,
-    )  # fmt: skip
+        criteria=source.stream,
+        version=source.latest_version,
+        issuer=original.on_behalf_of or original.by.body,
+        document=original.facts.document or original.source,
+        changed=True if draft.criteria != original.facts.criteria else None,
+    )
     relies_on = {source.stream: source.version}
     return _issue(
         desk, stream_key, draft, document=None, reason=None, origin=origin, relies_on=relies_on
     )
 
 
-def _issues(desk: Desk, stream: str) -> dict[int, AnyRecorded]:
-    """Return the valid events that issued a criteria set, by version."""
-    valid = standing(desk.ledger.journal.history(stream))
-    return {r.facts.version: r for r in valid if isinstance(r.facts, CriteriaSetIssued)}
+def _original_issue(desk: Desk, criteria_set: CriteriaSet) -> AnyRecorded:
+    """Follow a table's chain of copies back to an issue that is no copy or cites a document."""
+    event = _issue_events(desk, criteria_set.stream)[criteria_set.latest_version]
+    while (origin := event.facts.origin) and not event.facts.document:
+        copied_event = _issue_events(desk, origin.criteria).get(origin.version)
+        # If the copied version was voided, it is gone, or a later issue has taken its number.
+        if not copied_event or copied_event.order >= event.order:
+            break
+        event = copied_event
+    return event
+
+
+def _issue_events(desk: Desk, stream: str) -> dict[int, AnyRecorded]:
+    """Return the events that issued a criteria set and were not voided, by version."""
+    events = standing(desk.ledger.journal.history(stream))
+    return {
+        event.facts.version: event for event in events if isinstance(event.facts, CriteriaSetIssued)
+    }
 
 
 def _check_scorers(desk: Desk, criteria: TableRows) -> None:
-    scorers = [None if c.scored_by in SCORERS else c.scored_by for c in criteria]
+    """Add an error for each row that is to be scored by an organisation that is not registered."""
+    # The built-in `SCORERS` need no check; None keeps the other rows' indexes for error paths.
+    scorers = [None if row.scored_by in SCORERS else row.scored_by for row in criteria]
+    # An office's own regulation may also let a unit score the others.
     kinds = ("body",) if desk.scope.rules.is_shipped else ("body", "unit")
     require_registered(desk, scorers, "criteria", *kinds, under=clause_about("criteria.scale"))
 
@@ -329,18 +393,27 @@ def _issue(
     keep_exemptions: bool = True,
     relies_on: Mapping[str, int] | None = None,
 ) -> Receipt:
-    """Issue a table for a group, relying on the current tables of the other groups."""
+    """Issue a table for a group, unless its units already belong to the cluster's other groups.
+
+    With `keep_exemptions`, criteria that did not apply to a unit are marked so in this version too.
+    """
     season, cluster, group = stream_key
     stream = CRITERIA.format(season=season, cluster=cluster, group=group)
-    of_cluster(desk, draft.units, "units")
-    streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, cluster))
-    others = desk.states(CriteriaSet, [s for s in streams if s != stream])
-    elsewhere = {u: s.code(3) for s in others if s.latest for u in s.sets[s.latest].units}
-    catch_all_groups = [s.code(3) for s in others if s.latest and not s.sets[s.latest].units]
+    check_cluster_members(desk, draft.units, "units")
+    cluster_streams = desk.ledger.journal.streams(CriteriaSet.stream_prefix(season, cluster))
+    other_sets = desk.states(CriteriaSet, [other for other in cluster_streams if other != stream])
+    units_by_group = {
+        CriteriaSet.part(other.stream, "group"): other.sets[other.latest_version].units
+        for other in other_sets
+        if other.latest_version
+    }
+    other_group_by_unit = {unit: code for code, units in units_by_group.items() for unit in units}
+    catch_all_groups = [code for code, units in units_by_group.items() if not units]
 
-    history = desk.ledger.journal.history(stream)  # with reasons, which are copied
-    marks = [r.facts for r in standing(history)] if keep_exemptions else []
-    exemptions = [m for m in marks if isinstance(m, CriterionMarkedNotApplicable)]
+    # Read the exemptions from the stored events, because their reasons are copied too.
+    history = desk.ledger.journal.history(stream)
+    payloads = [recorded.facts for recorded in standing(history)] if keep_exemptions else []
+    exemptions = [facts for facts in payloads if isinstance(facts, CriterionMarkedNotApplicable)]
 
     def decision(criteria_set: CriteriaSet) -> Sequence[Event]:
         faults = Faults(clause_about("criteria.scale"))
@@ -350,9 +423,10 @@ def _issue(
                 regulation=rules(desk),
                 document=document,
                 reason=reason,
-                elsewhere=elsewhere,
+                elsewhere=other_group_by_unit,
                 origin=origin,
             )
+        # Only one group can be for all of the cluster's units; the others must name theirs.
         faults.check(
             not catch_all_groups or draft.units,
             f"nhóm {', '.join(catch_all_groups)} đã dùng cho mọi đơn vị của cụm, khối; "
@@ -369,35 +443,38 @@ def _issue(
         relies_on={
             **(relies_on or {}),
             stream: len(history),
-            **{other.stream: other.version for other in others},
+            **{other.stream: other.version for other in other_sets},
         },
     )
-    return receipt._replace(notices=(*receipt.notices, *_bonus_elsewhere(draft, rules(desk))))
+    return receipt._replace(
+        notices=(*receipt.notices, *_bonus_mismatch_notices(draft, rules(desk)))
+    )
 
 
-def _bonus_elsewhere(draft: CriteriaDraft, regulation: Regulation) -> Iterator[str]:
+def _bonus_mismatch_notices(draft: CriteriaDraft, regulation: Regulation) -> Iterator[str]:
     """Warn if a table and an issued regulation differ on whether the bonus is inside the scale."""
     inside = regulation.scale.bonus_inside
     if regulation.is_shipped or draft.bonus_inside in {None, inside}:
         return
     if any(row.type == "bonus" for row in draft.criteria):
+        # "trong" is inside and "ngoài" outside. The notice ends: "the table will be followed".
         in_regulation, in_table = ("trong", "ngoài") if inside else ("ngoài", "trong")
         yield (
             f"bộ tiêu chí này để điểm thưởng {in_table} thang điểm, "
             f"còn quy định để {in_regulation} thang "
-            f"điểm ({regulation.cited(regulation.scale.clause)}); sổ sẽ tính theo bộ tiêu chí"
+            f"điểm ({regulation.citation(regulation.scale.clause)}); sổ sẽ tính theo bộ tiêu chí"
         )
 
 
 @act(
     "criteria.report",
-    OF_GROUP + "/reports",
+    GROUP_PATH + "/reports",
     says="Báo cáo bộ tiêu chí",
     records="criteria.set-reported",
     about="criteria.scale",
     may=(HEAD, DELEGATED),
     stream=CRITERIA,
-    offer=Offering(needs=(HEADS,), asked=lambda rules: rules.asks_for("criteria.report")),
+    offer=Offering(needs=(HEADS,), called_for=lambda rules: rules.asks_for("criteria.report")),
 )
 def report(
     desk: Desk,
@@ -417,7 +494,7 @@ def report(
 
 @act(
     "criteria.mark-not-applicable",
-    OF_GROUP + "/exemptions",
+    GROUP_PATH + "/exemptions",
     says="Ghi tiêu chí không áp dụng cho một đơn vị",
     records="criteria.criterion-marked-not-applicable",
     about="criteria.scale",
@@ -438,7 +515,7 @@ def mark_not_applicable(
     document: Document | None = None,
 ) -> Receipt:
     """Record that a criterion does not apply to a unit."""
-    of_cluster(desk, [unit], "unit")
+    check_cluster_members(desk, [unit], "unit")
     return desk.on(CriteriaSet, season, cluster, group).decide(
         lambda s: s.mark_not_applicable(unit, criterion, reason=reason, document=document)
     )

@@ -5,7 +5,8 @@ a returned scorecard, an error declaration or a unit's departure can change that
 affected "lines" (one criterion on one scorecard) are then recomputed in the same transaction,
 each naming its cause; on a locked scorecard they are only flagged. Units are compared within
 one criteria set if they belong to its cluster on the season's last day, or on the cluster's
-last day if that is earlier.
+last day if that is earlier. A `criteria` argument is the stream id of such a set. An `Act` is a
+pending decision on one stream, and `desk` is the command's context.
 
 Only the cause of a recomputation can be voided. The lines are then computed again and dated
 like the voided event, or like their own last change if that is later. So queries about past
@@ -18,17 +19,17 @@ from datetime import date
 from typing import Any, NamedTuple
 
 from ledger.acts.context import ActContext
-from ledger.acts.judging import would_record
+from ledger.acts.dry_runs import would_record
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import (
-    LOCKED,
+    LOCKED_STAGES,
     RecomputationFlagged,
     RecomputedFigure,
     Scorecard,
     ScoresAgreed,
 )
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
 from ledger.kernel.events import AnyRecorded, Chronicle, EnteredInError, Event, Histories
@@ -36,23 +37,24 @@ from ledger.rulebook.formulas import Achieved
 from ledger.rulebook.leaf import Others
 
 Decision = Callable[[int], Event]
+"""Builds an event from the position of its command's first event, which is not yet known."""
 
-_MOVING_NOTHING = (
+_POINT_NEUTRAL_TOPICS = (
     "scorecard.explanation-", "scorecard.result-notified", "scorecard.changes-confirmed",
     "cluster.renamed", "cluster.leadership-", "cluster.delegation-",
 )  # fmt: skip
 
 
 @dataclass(slots=True)
-class Recomputed:
+class RecomputationPlan:
     """The acts that recompute or flag lines, the cards concerned, and the versions relied on."""
 
     acts: list[Act[Any]] = field(default_factory=list)
     cards: list[tuple[str, str]] = field(default_factory=list)
-    reliance: dict[str, int] = field(default_factory=dict)
+    relies_on: dict[str, int] = field(default_factory=dict)
 
 
-class Compared(NamedTuple):
+class ComparisonGroup(NamedTuple):
     """The cards under one criteria set, and the units that are compared in it."""
 
     cards: dict[str, Scorecard]
@@ -63,163 +65,192 @@ class Compared(NamedTuple):
         by_criterion: dict[str, dict[str, Achieved]] = {}
         for unit, card in self.cards.items():
             if unit in self.units:
-                for criterion, standing in card.achievements().items():
-                    by_criterion.setdefault(criterion, {})[unit] = standing
+                for criterion, achievement in card.achievements().items():
+                    by_criterion.setdefault(criterion, {})[unit] = achievement
         return by_criterion
 
-    def due(self) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
+    def outdated_lines(self) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
         """Yield each outdated line, with its scorecard as the earlier yields leave it."""
         achievements = self.achievements()
         for unit in sorted(self.units & self.cards.keys()):
             card = self.cards[unit]
-            for due in card.outdated_figures(_without(achievements, unit)):
-                yield card, due
-                card = card.with_recomputed(due)
+            for new_figure in card.outdated_figures(_without(achievements, unit)):
+                yield card, new_figure
+                card = card.with_recomputed(new_figure)
 
-    def others_of(self, unit: str) -> dict[str, Others]:
+    def results_of_others(self, unit: str) -> dict[str, Others]:
         """Return what the compared units except one achieved, by criterion."""
         return _without(self.achievements(), unit)
 
 
-def others_of(
+def load_others_results(
     desk: ActContext, season: str, unit: str, criteria: str
 ) -> tuple[dict[str, Others], dict[str, int]]:
     """Return what the other units achieved, by criterion, and the versions relied on."""
-    histories, reliance = _read_histories(desk, season, criteria)
-    of_set = _comparison_from(criteria, histories, _season(desk, season))
-    return of_set.others_of(unit), reliance
+    histories, versions = _read_histories(desk, season, criteria)
+    comparison = _comparison_from(criteria, histories, _season(desk, season))
+    return comparison.results_of_others(unit), versions
 
 
-def others_together(
+def comparison_after(
     desk: ActContext, season: str, criteria: str, acts: Sequence[Act[Any]]
-) -> Compared:
-    """Return what all units achieved, once several acts on their cards are recorded."""
+) -> ComparisonGroup:
+    """Return a criteria set's cards and compared units as the pending `acts` leave them."""
     histories, _ = _read_histories(desk, season, criteria)
     return _comparison_from(
         criteria, with_events(histories, preview_events(desk, acts)), _season(desk, season)
     )
 
 
-def others_measured(
+def others_results_if_measured(
     desk: ActContext, season: str, unit: str, measurement: str | None
 ) -> tuple[Mapping[str, Others], Mapping[str, int]]:
-    """Return what the other units achieved, if a measured value could be scored against it."""
+    """Call `load_others_results` if there is a measurement and the card compares units."""
     if measurement is None:
         return {}, {}
     card = desk.ledger.state(Scorecard, season, unit)
-    if not card.compares:
+    if not card.has_relative_criteria:
         return {}, {}
-    return others_of(desk, season, unit, card.criteria)
+    return load_others_results(desk, season, unit, card.criteria)
 
 
-def lines_after(
+def plan_recomputation(
     desk: ActContext, acts: Sequence[Act[Any]], cards: Histories, criteria: Collection[str]
-) -> Recomputed:
+) -> RecomputationPlan:
     """Return the recomputations of scorecards that some pending acts cause.
 
     `cards` are the histories of the acts' own cards. `criteria` are criteria sets, in addition to
     those of these cards, that are known to compare units.
     """
-    sets = dict.fromkeys([*criteria, *_comparing(cards)])
-    if not sets and not any(act.kind is Chronicle and act.stream in cards for act in acts):
-        return Recomputed()
+    criteria_sets = dict.fromkeys([*criteria, *_comparing_sets(cards)])
+    if not criteria_sets and not _voids_scorecard_events(acts, cards):
+        return RecomputationPlan()
     new_events = preview_events(desk, acts)
-    if not any(map(may_move, new_events)):
-        return Recomputed()
-    sets |= dict.fromkeys(_comparing(with_events(cards, new_events)))
-    recomputation = Recomputed(reliance=versions(cards))
-    for criteria_set in sets:
-        _recompute(desk, criteria_set.split("/")[1], criteria_set, new_events, recomputation)
-    return recomputation
+    if not any(map(may_change_points, new_events)):
+        return RecomputationPlan()
+    criteria_sets |= dict.fromkeys(_comparing_sets(with_events(cards, new_events)))
+    plan = RecomputationPlan(relies_on=stream_versions(cards))
+    for criteria_set in criteria_sets:
+        _plan_criteria_set(desk, criteria_set, new_events, plan)
+    return plan
 
 
-def may_move(recorded: AnyRecorded) -> bool:
+def _voids_scorecard_events(acts: Sequence[Act[Any]], cards: Histories) -> bool:
+    """Return whether an act voids a card's events, which may put it back under a comparing set."""
+    return any(act.kind is Chronicle and act.stream in cards for act in acts)
+
+
+def may_change_points(recorded: AnyRecorded) -> bool:
     """Return whether an event can change points or a verdict; if not, no other cards are read."""
-    return not recorded.topic.startswith(_MOVING_NOTHING)
+    return not recorded.topic.startswith(_POINT_NEUTRAL_TOPICS)
 
 
-def comparing_in(desk: ActContext, clusters: Collection[str]) -> list[str]:
-    """Return the criteria sets that compare the members of clusters; closed seasons keep theirs."""
+def comparing_sets_of_clusters(desk: ActContext, clusters: Collection[str]) -> list[str]:
+    """Return these clusters' criteria sets that compare units, except in closed seasons."""
     journal = desk.ledger.journal
     all_sets = journal.streams(CriteriaSet.stream_prefix()) if clusters else ()
-    streams = [s for s in all_sets if s.split("/")[2] in clusters]
-    comparing = [s.stream for s in desk.states(CriteriaSet, streams) if s.compares]
-    return [s for s in comparing if not _season(desk, s.split("/")[1]).closed]
+    streams = [stream for stream in all_sets if CriteriaSet.part(stream, "cluster") in clusters]
+    comparing = [s.stream for s in desk.states(CriteriaSet, streams) if s.compares_units]
+    return [s for s in comparing if not _season(desk, CriteriaSet.part(s, "season")).closed]
 
 
-def _recompute(
-    desk: ActContext,
-    season: str,
-    criteria: str,
-    new_events: Sequence[AnyRecorded],
-    recomputation: Recomputed,
+def _plan_criteria_set(
+    desk: ActContext, criteria: str, new_events: Sequence[AnyRecorded], plan: RecomputationPlan
 ) -> None:
-    """Add to `recomputation` what the pending `new_events` change in one criteria set."""
-    histories, reliance = _read_histories(desk, season, criteria, new_events)
-    recomputation.reliance.update(reliance)
-    year = _season(desk, season)
-    if opening := [r for r in new_events if r.stream == year.stream and not year.ends_on]:
-        year = Season.folded(year.stream, opening)
-    before = _comparison_from(criteria, histories, year).achievements()
-    will_be = _comparison_from(criteria, with_events(histories, new_events), year)
-    after = will_be.achievements()
-    decisions: dict[str, list[Decision]] = {}
-    days: dict[str, date] = {}
-    for card, due in will_be.due():
-        unit = card.code(2)
-        old_results = before.get(due.criterion, {})
-        new_results = after.get(due.criterion, {})
-        changed_units = {
-            other
-            for other in {*old_results, *new_results}
-            if old_results.get(other) != new_results.get(other)
-        }
-        nth, moved_by = _cause(new_events, changed_units, unit)
-        decisions.setdefault(unit, []).append(decision(card, due, nth, moved_by))
-        if day := _own_day(desk, new_events[nth], card, due.criterion):
-            days[unit] = max(day, days.get(unit, day))
-    for unit, unit_decisions in decisions.items():
-        stream = Scorecard.stream_id(season, unit)
-        recomputation.acts.append(
-            Act(Scorecard, stream, _as_decision(unit_decisions), on=days.get(unit))
+    """Add to `plan` one act for each card of a criteria set that `new_events` make outdated."""
+    season = CriteriaSet.part(criteria, "season")
+    histories, versions = _read_histories(desk, season, criteria, new_events)
+    plan.relies_on.update(versions)
+    season_state = _stored_or_pending_season(desk, season, new_events)
+    old_results = _comparison_from(criteria, histories, season_state).achievements()
+    new_comparison = _comparison_from(criteria, with_events(histories, new_events), season_state)
+    new_results = new_comparison.achievements()
+    decisions_by_unit: dict[str, list[Decision]] = {}
+    latest_day_by_unit: dict[str, date] = {}
+    for card, new_figure in new_comparison.outdated_lines():
+        unit = card.unit
+        criterion = new_figure.criterion
+        changed_units = _changed_units(
+            old_results.get(criterion, {}), new_results.get(criterion, {})
         )
-        recomputation.cards.append((season, unit))
+        cause_index, causing_unit = _find_cause(new_events, changed_units, unit)
+        decision = recomputation_decision(card, new_figure, cause_index, causing_unit)
+        decisions_by_unit.setdefault(unit, []).append(decision)
+        if day := _recomputation_day(desk, new_events[cause_index], card, criterion):
+            latest_day_by_unit[unit] = max(day, latest_day_by_unit.get(unit, day))
+    for unit, decisions in decisions_by_unit.items():
+        stream = Scorecard.stream_id(season, unit)
+        plan.acts.append(
+            Act(Scorecard, stream, _as_decision(decisions), on=latest_day_by_unit.get(unit))
+        )
+        plan.cards.append((season, unit))
 
 
-def _own_day(desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: str) -> date | None:
-    """Return the effective date of a recomputation, or None to use the command's date.
+def _stored_or_pending_season(
+    desk: ActContext, season: str, new_events: Sequence[AnyRecorded]
+) -> Season:
+    """Return a season; if it is not opened yet, as the pending `new_events` would open it."""
+    stored_season = _season(desk, season)
+    if stored_season.ends_on:
+        return stored_season
+    opening_events = [event for event in new_events if event.stream == stored_season.stream]
+    return Season.folded(stored_season.stream, opening_events) if opening_events else stored_season
+
+
+def _changed_units(before: Mapping[str, Achieved], after: Mapping[str, Achieved]) -> set[str]:
+    return {unit for unit in {*before, *after} if before.get(unit) != after.get(unit)}
+
+
+def _recomputation_day(
+    desk: ActContext, cause: AnyRecorded, card: Scorecard, criterion: str
+) -> date | None:
+    """Return the effective date of a recomputation, or None to use the command's date."""
+    if cause.corrects:  # part of a correction that replaces an event
+        return None
+    if type(cause.facts) is EnteredInError:
+        return _day_after_voiding(desk, cause, card, criterion)
+    # A change of the cluster's members may take effect before the command's date.
+    is_earlier_cluster_change = Cluster.owns(cause.stream) and cause.on < desk.mandate.on
+    return cause.on if is_earlier_cluster_change else None
+
+
+def _day_after_voiding(
+    desk: ActContext, declaration: AnyRecorded, card: Scorecard, criterion: str
+) -> date:
+    """Return the effective date of a recomputation that an error declaration causes.
 
     A voided event never counted, so the recomputation is dated like that event. But it cannot
     precede the criterion's own last change, nor the agreement that locked the scorecard.
     """
-    if cause.corrects:
-        return None
-    if type(cause.facts) is not EnteredInError:  # a list of units has a day of its own
-        return cause.on if Cluster.owns(cause.stream) and cause.on < desk.mandate.on else None
-    while type(cause.facts) is EnteredInError:
-        cause = desk.ledger.journal.at(cause.facts.position)
+    voided_event = declaration
+    while type(voided_event.facts) is EnteredInError:  # a declaration can void another
+        voided_event = desk.ledger.journal.at(voided_event.facts.position)
 
-    def sets_line(facts: Event) -> bool:
-        lines = (facts,) if isinstance(facts, RecomputationFlagged) else lines_set(facts)
+    def must_come_first(facts: Event) -> bool:
+        lines = (facts,) if isinstance(facts, RecomputationFlagged) else line_movements(facts)
         return isinstance(facts, ScoresAgreed) or any(line.criterion == criterion for line in lines)
 
-    return max([cause.on, *(r.on for r in card.past if sets_line(r.facts))])
+    return max([voided_event.on, *(r.on for r in card.past if must_come_first(r.facts))])
 
 
-def lines_due(desk: ActContext, criteria: str) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
-    """Yield each outdated line under a criteria set, with its scorecard as it is before."""
-    season = criteria.split("/")[1]
-    return _comparison_from(
-        criteria, _read_histories(desk, season, criteria)[0], _season(desk, season)
-    ).due()
+def outdated_lines_of_set(
+    desk: ActContext, criteria: str
+) -> Iterator[tuple[Scorecard, RecomputedFigure]]:
+    """Yield each outdated line of a criteria set, with its card before the recomputation."""
+    season = CriteriaSet.part(criteria, "season")
+    histories, _ = _read_histories(desk, season, criteria)
+    return _comparison_from(criteria, histories, _season(desk, season)).outdated_lines()
 
 
-def decision(card: Scorecard, due: RecomputedFigure, nth: int, moved_by: str | None) -> Decision:
+def recomputation_decision(
+    card: Scorecard, due: RecomputedFigure, nth: int, moved_by: str | None
+) -> Decision:
     """Return a function that builds the recomputation event, or a flag if the card is locked.
 
     It takes the position of the command's first event; the `nth` event after that is the cause.
+    `due` is the line's new figure, and `moved_by` the other unit whose result changed it, if any.
     """
-    make_event = card.flag_recomputation if card.stage in LOCKED else card.recompute
+    make_event = card.flag_recomputation if card.stage in LOCKED_STAGES else card.recompute
     return lambda first: make_event(due, because_of=first + nth, moved_by=moved_by)
 
 
@@ -227,23 +258,30 @@ def _as_decision(decisions: Sequence[Decision]) -> Callable[[Scorecard], Sequenc
     return lambda _: decisions
 
 
-def _cause(
+def _find_cause(
     new_events: Sequence[AnyRecorded], changed_units: set[str], unit: str
 ) -> tuple[int, str | None]:
-    """Return which event of the act changed a line, and which other unit it was about."""
+    """Return the index of the event that made a line of `unit` outdated, and the other unit in it.
+
+    That is the first event about another unit whose result changed. If there is none, the command's
+    first event counts as the cause.
+    """
     for index, recorded in enumerate(new_events):
         for other_unit in _units_concerned(recorded):
             if other_unit in changed_units and other_unit != unit:
                 return index, other_unit
-    first = next(iter(_units_concerned(new_events[0])), None)
-    return 0, None if first == unit else first
+    first_unit = next(iter(_units_concerned(new_events[0])), None)
+    return 0, (None if first_unit == unit else first_unit)
 
 
 def _units_concerned(recorded: AnyRecorded) -> tuple[str, ...]:
-    kind, *codes = recorded.stream.split("/")
-    if kind == "unit":  # a merger changes lines only by the departures that follow from it
+    stream_kind, _, _ = recorded.stream.partition("/")
+    if stream_kind == "unit":  # a merger changes lines only by the departures that follow from it
         return ()
-    return (codes[1],) if kind == "scorecard" else recorded.facts.concerns()
+    if stream_kind == "scorecard":
+        return (Scorecard.part(recorded.stream, "unit"),)
+    facts: Event = recorded.facts
+    return facts.concerns()
 
 
 def _read_histories(
@@ -251,52 +289,63 @@ def _read_histories(
 ) -> tuple[dict[str, Any], dict[str, int]]:
     """Return the histories of a set's cluster and its units' cards, with their versions.
 
-    The units that assumed events admit are among them.
+    This includes units that only join the cluster through the pending `new_events`.
     """
-    stream = Cluster.stream_id(criteria.split("/")[2])
-    before = desk.ledger.journal.histories([stream])
-    clusters = (
-        Cluster.folded(stream, streams[stream])
-        for streams in (before, with_events(before, new_events))
-    )
-    units = dict.fromkeys(b.what for cluster in clusters for b in cluster.members)
+    cluster_stream = Cluster.stream_id(CriteriaSet.part(criteria, "cluster"))
+    before = desk.ledger.journal.histories([cluster_stream])
+    after = with_events(before, new_events)
+    old_cluster = Cluster.folded(cluster_stream, before[cluster_stream])
+    new_cluster = Cluster.folded(cluster_stream, after[cluster_stream])
+    memberships = (*old_cluster.members, *new_cluster.members)
+    units = dict.fromkeys(membership.what for membership in memberships)
     histories = desk.ledger.journal.histories(
-        [stream, *(Scorecard.stream_id(season, unit) for unit in units)]
+        [cluster_stream, *(Scorecard.stream_id(season, unit) for unit in units)]
     )
-    return dict(histories), versions(histories)
+    return dict(histories), stream_versions(histories)
 
 
-def _comparison_from(criteria: str, histories: Histories, year: Season) -> Compared:
-    stream = Cluster.stream_id(criteria.split("/")[2])
-    cluster = Cluster.folded(stream, histories[stream])
-    cards = [Scorecard.folded(s, h) for s, h in histories.items() if s != stream and h]
-    return comparison_of(criteria, cards, cluster, year.ends_on)
+def _comparison_from(criteria: str, histories: Histories, season: Season) -> ComparisonGroup:
+    """Fold the histories that `_read_histories` returns: one cluster, and otherwise scorecards."""
+    cluster_stream = Cluster.stream_id(CriteriaSet.part(criteria, "cluster"))
+    cluster = Cluster.folded(cluster_stream, histories[cluster_stream])
+    cards = [
+        Scorecard.folded(stream, history)
+        for stream, history in histories.items()
+        if stream != cluster_stream and history
+    ]
+    return comparison_of(criteria, cards, cluster, season.ends_on)
 
 
 def comparison_of(
     criteria: str, cards: Iterable[Scorecard], cluster: Cluster, last: date | None
-) -> Compared:
+) -> ComparisonGroup:
     """Return the cards under a criteria set and the compared units: members on the last day.
 
-    That is the last day of the season, or of the cluster if it ended before.
+    That is the season's `last` day, or the cluster's if it ended before. If neither is known, every
+    unit that was ever a member is compared.
     """
-    day = min((d for d in (last, cluster.to_day) if d is not None), default=None)
-    members = frozenset(b.what for b in cluster.members if day is None or b.covers(day))
-    return Compared({c.code(2): c for c in cards if c.criteria == criteria}, members)
+    last_day = min((day for day in (last, cluster.to_day) if day is not None), default=None)
+    members = frozenset(
+        membership.what
+        for membership in cluster.members
+        if last_day is None or membership.covers(last_day)
+    )
+    cards_by_unit = {card.unit: card for card in cards if card.criteria == criteria}
+    return ComparisonGroup(cards_by_unit, members)
 
 
 def _without(achievements: Mapping[str, Mapping[str, Achieved]], unit: str) -> dict[str, Others]:
     """Return, by criterion, the results of all units except `unit`."""
     return {
-        criterion: tuple(standing for other, standing in by_unit.items() if other != unit)
+        criterion: tuple(achievement for other, achievement in by_unit.items() if other != unit)
         for criterion, by_unit in achievements.items()
     }
 
 
-def _comparing(histories: Histories) -> list[str]:
+def _comparing_sets(histories: Histories) -> list[str]:
     """Return the criteria sets of those scorecards that have criteria which compare units."""
     cards = (Scorecard.folded(stream, history) for stream, history in histories.items())
-    return [card.criteria for card in cards if card.compares]
+    return [card.criteria for card in cards if card.has_relative_criteria]
 
 
 def with_events(
@@ -311,13 +360,13 @@ def with_events(
 
 
 def _season(desk: ActContext, season: str) -> Season:
-    in_scope = desk.scope.season_state
-    if in_scope is not None and in_scope.code(1) == season:
-        return in_scope
+    command_season = desk.scope.season_state
+    if command_season is not None and Season.part(command_season.stream, "season") == season:
+        return command_season
     return desk.ledger.state(Season, season)
 
 
-def versions(histories: Histories) -> dict[str, int]:
+def stream_versions(histories: Histories) -> dict[str, int]:
     """Return the version of each stream, for an optimistic concurrency check."""
     return {stream: len(history) for stream, history in histories.items()}
 

@@ -1,24 +1,28 @@
-"""Look up reprimand documents ("papers"), each of which may be in several batches (R-28).
+"""Load reprimand documents ("papers") for the commands that deduct or restore points (R-28).
 
-The office forwards reprimands in monthly batches. A "place" is a batch's stream and a
-document's code in it. An "account" tracks the points that a document has cost on a scorecard.
-A document in two batches (`same_paper`) has one account, and is withdrawn for a unit if
-either batch withdraws it for that unit.
+A reprimand is an official letter that criticises units and can cost them points. The office
+forwards reprimands in monthly batches, and one document may be in several. A "place" (`Paper`) is
+one such entry: a batch's stream and the document's code in it. An "account" tracks the points that
+a document has cost on a scorecard. A document in two batches has one account, and is withdrawn for
+a unit if either batch withdraws it for that unit.
+
+`desk` is the command context; `desk.replays` means that it replaces or replays a stored command.
+`relies_on` holds the versions of the streams that were read, for optimistic concurrency.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from ledger.acts.act import Desk
-from ledger.aggregates.paper import PaperRegister, fate_of
+from ledger.aggregates.document_register import PaperRegister, invalidating_entry
 from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandDocumentWithdrawn,
-    batch_known,
-    places_of,
+    batch_entries_of,
+    batch_even_if_voided,
 )
 from ledger.aggregates.scorecard import Paper, Scorecard, Withdrawal
-from ledger.aggregates.scorecard.reprimand_references import Applied
+from ledger.aggregates.scorecard.reprimand_references import ReprimandApplication
 from ledger.aggregates.season import Season
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import Histories, viet_stream
@@ -26,24 +30,21 @@ from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
 from ledger.projections.reprimand_account import Account, Accounts, awaiting_reversal
-from ledger.questions.scoring.reprimand_states import accounts_on, listed_papers
+from ledger.questions.scoring.reprimand_states import accounts_on, listed_reprimands
 
-REPRIMANDS = clause_about("reprimand.batch")
+REPRIMAND_CLAUSE = clause_about("reprimand.batch")
 
 
-class PaperFound(NamedTuple):
-    """A document with its batches, the requested one first, and the versions relied on.
-
-    A place is a batch's stream and the code of the document in it.
-    """
+class ApplicableReprimand(NamedTuple):
+    """A document that may cost a unit points, with all its places, the requested one first."""
 
     document: DocumentRef
     places: tuple[tuple[str, str], ...]
     relies_on: dict[str, int]
 
 
-class Withdrawn(NamedTuple):
-    """A withdrawn document, the one that withdrew it, and the withdrawal in the form cards use."""
+class WithdrawnReprimand(NamedTuple):
+    """A withdrawn document, the document that withdrew it, and the `Withdrawal` for scorecards."""
 
     document: DocumentRef
     withdrawn_by: DocumentRef
@@ -51,69 +52,84 @@ class Withdrawn(NamedTuple):
     relies_on: dict[str, int]
 
 
-def paper_for(
+def load_applicable_reprimand(
     desk: Desk, unit: str, season: str, batch: str, code: str, *, field: str = "document"
-) -> PaperFound:
+) -> ApplicableReprimand:
     """Return a document of a batch that may change a unit's points.
 
     Refused: it was recalled or withdrawn anywhere, is not the district's, does not name the
     unit, or is dated in another season than the act's.
     """
     stream = ReprimandBatch.stream_id(season, batch)
-    batch_state = desk.state(ReprimandBatch, stream)
+    requested_batch = desk.state(ReprimandBatch, stream)
     try:
-        paper = batch_state.applicable(code, unit)
-    except Refused as refused:
+        document = requested_batch.require_applicable(code, unit).document
+    except Refused as refused:  # point its errors at this request's own fields
         error_field = "batch" if refused.field == "batch" else field
         refused.tell([fault._replace(path=(error_field,)) for fault in refused.errors])
         raise
-    _require_in_season(desk, paper.document, field)
-    registers = [] if desk.replays else desk.ledger.states(PaperRegister).values()
-    note = fate_of(
-        paper.document, (entry for register in registers for entry in register.noted), season
-    )
+    _require_in_season(desk, document, field)
+    if not desk.replays:
+        _require_not_recalled(desk, document, season, field)
+    batches = {other.stream: other for other in load_council_batches(desk, stream)}
+    requested_place = (stream, code)
+    other_places = [p for p in batch_entries_of(batches.values(), document) if p != requested_place]
+    if desk.replays:
+        other_places = _places_with_same_key(document, other_places, batches)
+    for other_stream, other_code in other_places:
+        _require_not_withdrawn(document, batches[other_stream], other_code, unit, field)
+    other_streams = {other_stream for other_stream, _ in other_places}
+    versions = {b.stream: b.version for b in batches.values() if b.stream in other_streams}
+    versions[stream] = requested_batch.version
+    return ApplicableReprimand(document, (requested_place, *other_places), versions)
+
+
+def _require_not_recalled(desk: Desk, document: DocumentRef, season: str, field: str) -> None:
+    registers = desk.ledger.states(PaperRegister).values()
+    notes = (note for register in registers for note in register.noted)
+    note = invalidating_entry(document, notes, season)
     if note and note.fate == "RECALLED":
         says = both(
             f"{note.words()} (sự kiện số {note.position}), nên không dùng để trừ điểm",
             f"Because of event {note.position}, this document cannot cost points.",
         )
-        raise Refused(says, under=REPRIMANDS, field=field)
-    others = batches_known(desk, stream)
-    places = [p for p in places_of(others, paper.document) if p != (stream, code)]
-    by_stream = {other_batch.stream: other_batch for other_batch in others}
-    if desk.replays:  # older releases took two spellings for two documents, and deducted twice
-        key = paper.document.key()
-        places = [
-            (batch_stream, paper_code)
-            for batch_stream, paper_code in places
-            if key and by_stream[batch_stream].documents[paper_code].document.key() == key
-        ]
-    for other, its_code in places:
-        if position := by_stream[other].withdrawal(its_code, unit):
-            raise Refused(
-                both(
-                    f"văn bản {paper.document.printed} đã thu hồi (sự kiện số {position}, "
-                    f"{viet_stream(other)})",
-                    f"The document {paper.document.printed} is withdrawn (event {position}).",
-                ),
-                under=REPRIMANDS,
-                field=field,
-            )
-    versions = {
-        batch_stream: other_batch.version
-        for batch_stream, other_batch in by_stream.items()
-        if batch_stream in {p[0] for p in places}
-    }
-    return PaperFound(
-        paper.document, ((stream, code), *places), {**versions, stream: batch_state.version}
-    )
+        raise Refused(says, under=REPRIMAND_CLAUSE, field=field)
 
 
-def withdrawal_of(
+def _places_with_same_key(
+    document: DocumentRef, places: Sequence[Paper], batches: Mapping[str, ReprimandBatch]
+) -> list[Paper]:
+    """Return the places that state the same issuer, symbol, number and year as `document`.
+
+    Older releases took two spellings of a reference for two documents, and deducted for both. A
+    replay uses this stricter match, so that it does not refuse the second deduction.
+    """
+    if not (key := document.key()):
+        return []
+    return [
+        (stream, code)
+        for stream, code in places
+        if batches[stream].documents[code].document.key() == key
+    ]
+
+
+def _require_not_withdrawn(
+    document: DocumentRef, batch: ReprimandBatch, code: str, unit: str, field: str
+) -> None:
+    if position := batch.withdrawal_position(code, unit):
+        says = both(
+            f"văn bản {document.printed} đã thu hồi (sự kiện số {position}, "
+            f"{viet_stream(batch.stream)})",
+            f"The document {document.printed} is withdrawn (event {position}).",
+        )
+        raise Refused(says, under=REPRIMAND_CLAUSE, field=field)
+
+
+def load_withdrawal(
     desk: Desk, position: int, field: str | None = None, unit: str | None = None
-) -> Withdrawn:
+) -> WithdrawnReprimand:
     """Load the withdrawal at `position`; raise Refused unless it is a valid one covering `unit`."""
-    for event in desk.ledger.journal.chosen([position]):
+    for event in desk.ledger.journal.events_at([position]):
         if not isinstance(facts := event.facts, ReprimandDocumentWithdrawn):
             continue
         batch = desk.state(ReprimandBatch, event.stream)
@@ -122,15 +138,13 @@ def withdrawal_of(
                 f"{facts.withdrawn.printed} chỉ thu hồi đối với {', '.join(facts.units)}",
                 f"{facts.withdrawn.printed} was withdrawn only for {', '.join(facts.units)}.",
             )
-            raise Refused(says, under=REPRIMANDS, field=field)
-        if batch.position and position in {*batch.withdrawn.values(), *batch.spared.values()}:
-            own_place = (event.stream, facts.code)
-            others = places_of(batches_known(desk, event.stream), facts.withdrawn)
-            places = (own_place, *(p for p in others if p != own_place))
-            positions = (position, *(p for p in _withdrawals(desk, places, unit) if p != position))
-            versions = {event.stream: batch.version}
-            return Withdrawn(
-                facts.withdrawn, facts.document, Withdrawal(positions, places), versions
+            raise Refused(says, under=REPRIMAND_CLAUSE, field=field)
+        if _is_withdrawal_valid(batch, position):
+            return WithdrawnReprimand(
+                document=facts.withdrawn,
+                withdrawn_by=facts.document,
+                withdrawal=_withdrawal_in_all_batches(desk, event.stream, facts, position, unit),
+                relies_on={event.stream: batch.version},
             )
     raise Refused(
         both(
@@ -138,35 +152,58 @@ def withdrawal_of(
             "trị",
             f"Event {position} is not a valid withdrawal of a reprimand.",
         ),
-        under=REPRIMANDS,
+        under=REPRIMAND_CLAUSE,
         field=field,
     )
 
 
-def accounts_of(desk: Desk, card: Scorecard) -> Accounts:
+def _is_withdrawal_valid(batch: ReprimandBatch, position: int) -> bool:
+    """Return whether neither the batch nor its withdrawal at `position` has been voided."""
+    if not batch.position:
+        return False
+    is_for_all_units = position in batch.withdrawn.values()
+    is_for_some_units = position in batch.spared.values()
+    return is_for_all_units or is_for_some_units
+
+
+def _withdrawal_in_all_batches(
+    desk: Desk, stream: str, facts: ReprimandDocumentWithdrawn, position: int, unit: str | None
+) -> Withdrawal:
+    """Return all places and withdrawal events of a withdrawn document, the given ones first."""
+    cited_place = (stream, facts.code)
+    all_places = batch_entries_of(load_council_batches(desk, stream), facts.withdrawn)
+    places = (cited_place, *(place for place in all_places if place != cited_place))
+    other_positions = (p for p in _withdrawal_positions(desk, places, unit) if p != position)
+    return Withdrawal((position, *other_positions), places)
+
+
+def load_reprimand_accounts(desk: Desk, card: Scorecard) -> Accounts:
     """Return the accounts of the reprimands that name a card's unit."""
-    unit = card.code(2)
-    seasons = seasons_known(desk)
-    return accounts_on(card, listed_papers(_batches(desk), seasons, {unit}).get(unit, ()))
+    unit = card.unit
+    seasons = load_council_seasons(desk)
+    reprimands_by_unit = listed_reprimands(_batch_histories(desk), seasons, {unit})
+    return accounts_on(card, reprimands_by_unit.get(unit, ()))
 
 
 def account_at(books: Accounts, places: Sequence[Paper]) -> Account:
-    """Return the account of the document at some places."""
+    """Return the account of the document that is at any of `places`, or an empty account."""
     matches = (account for ground, account in books.items() if {*places} & {*ground.places})
     return next(matches, Account())
 
 
-def as_accounted(
+def with_accounts_applied(
     card: Scorecard,
     books: Accounts,
     *,
     withdrawn: Sequence[Withdrawal] = (),
     free: Sequence[Sequence[Paper]] = (),
 ) -> Scorecard:
-    """Return a copy of the scorecard whose applied reprimands reflect the accounts, to decide on.
+    """Return a copy of the scorecard on which to decide a deduction or a reversal.
 
-    A `withdrawn` document counts as applied to the criteria whose points are to be restored,
-    even if a deduction only cites it. The documents at the places `free` count as not applied.
+    The scorecard knows only the reprimands that were applied explicitly, whereas the accounts
+    (`books`) also count deductions that merely cite a document. So each `withdrawn` document is
+    marked as applied to the criteria whose points are to be restored. The documents at the places
+    in `free` are marked as not applied.
     """
     free_places = {place for places in free for place in places}
     applications = {
@@ -174,24 +211,24 @@ def as_accounted(
         for place, application in card.reprimands.items()
         if place not in free_places
     }
-    answers = dict(card.answered)
+    answered_withdrawals = dict(card.answered)  # those that a reversal or the council dealt with
     for positions, places in withdrawn:
         account = account_at(books, places)
-        if due := awaiting_reversal(card, account, positions):
-            answers = {
-                position: answer
-                for position, answer in answers.items()
-                if position not in positions
-            }
-        if deductions := account.application:
-            lines = tuple(part.criterion for part in due or deductions)
-            own_places = [place for place in places if place in applications] or places[:1]
-            applications |= dict.fromkeys(own_places, Applied(deductions[0].event.position, lines))
-    return card.but(reprimands=applications, answered=answers)
+        costs_to_restore = awaiting_reversal(card, account, positions)
+        if costs_to_restore:  # the withdrawal must be open for another answer
+            for position in positions:
+                answered_withdrawals.pop(position, None)
+        if deductions := account.application:  # those of the event that counts as applying it
+            criteria = tuple(entry.criterion for entry in costs_to_restore or deductions)
+            application = ReprimandApplication(deductions[0].event.position, criteria)
+            # Overwrite the card's applications of the document, or add one at the cited place.
+            applied_places = [place for place in places if place in applications]
+            applications |= dict.fromkeys(applied_places or places[:1], application)
+    return card.but(reprimands=applications, answered=answered_withdrawals)
 
 
-def _withdrawals(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[int]:
-    """Return where a document with these places was ever recorded as withdrawn for a unit."""
+def _withdrawal_positions(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[int]:
+    """Return the positions of all events that withdrew the document for `unit` (None: for any)."""
     histories = desk.ledger.journal.histories([stream for stream, _ in places])
     positions = []
     for stream, code in places:
@@ -204,43 +241,47 @@ def _withdrawals(desk: Desk, places: Sequence[Paper], unit: str | None) -> list[
     return positions
 
 
-def batches_known(desk: Desk, *extra_streams: str) -> list[ReprimandBatch]:
+def load_council_batches(desk: Desk, *extra_streams: str) -> list[ReprimandBatch]:
     """Return every batch of the council's seasons, and those named.
 
     Batches entered in error are included, because points may have been changed by their documents.
     """
     return [
-        batch_known(stream, history) for stream, history in _batches(desk, *extra_streams).items()
+        batch_even_if_voided(stream, history)
+        for stream, history in _batch_histories(desk, *extra_streams).items()
     ]
 
 
-def seasons_known(desk: Desk) -> dict[str, Season]:
-    """Return the seasons of the council."""
-    seasons = desk.states_below(Season, Season.stream_prefix())
-    return {season.code(1): season for season in seasons if season.council == desk.scope.council}
+def load_council_seasons(desk: Desk) -> dict[str, Season]:
+    """Return the seasons of the council, by their codes."""
+    return {
+        Season.part(season.stream, "season"): season
+        for season in desk.states_below(Season, Season.stream_prefix())
+        if season.council == desk.scope.council
+    }
 
 
-def _batches(desk: Desk, *extra_streams: str) -> Histories:
+def _batch_histories(desk: Desk, *extra_streams: str) -> Histories:
     journal = desk.ledger.journal
     streams = (
         stream
-        for code in seasons_known(desk)
+        for code in load_council_seasons(desk)
         for stream in journal.streams(ReprimandBatch.stream_prefix(code))
     )
     return journal.histories([*dict.fromkeys([*extra_streams, *streams])])
 
 
-def _require_in_season(desk: Desk, paper: DocumentRef, field: str) -> None:
+def _require_in_season(desk: Desk, document: DocumentRef, field: str) -> None:
     """Refuse a document whose own date is outside the season."""
-    season = desk.scope.season_state
-    if season is None or season.starts_on is None or season.ends_on is None or paper.date is None:
+    season, day = desk.scope.season_state, document.date
+    if season is None or season.starts_on is None or season.ends_on is None or day is None:
         return
-    if not season.starts_on <= paper.date <= season.ends_on:
+    if not season.starts_on <= day <= season.ends_on:
         raise Refused(
             both(
-                f"văn bản {paper.printed} ngày {viet_day(paper.date)} không thuộc {season.name}",
-                f"The document {paper.printed} is dated {paper.date}, outside this season.",
+                f"văn bản {document.printed} ngày {viet_day(day)} không thuộc {season.name}",
+                f"The document {document.printed} is dated {day}, outside this season.",
             ),
-            under=REPRIMANDS,
+            under=REPRIMAND_CLAUSE,
             field=field,
         )

@@ -2,6 +2,9 @@
 
 The office forwards these documents in monthly batches. Recording a batch changes no points:
 separate commands apply each document to a scorecard.
+
+`@act` declares a command. `Desk` is its context, and `desk.mandate` its author and effective date.
+A batch's `code(1)` is its season and `code(2)` its own code. A "paper" is a document.
 """
 
 from collections import defaultdict
@@ -12,13 +15,18 @@ from itertools import count
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import registered_units, rules
-from ledger.acts.needed import NeededWhen, Paper, Reason
+from ledger.acts.lookups import check_registered_units, rules
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import NeededWhen, Paper, Reason
 from ledger.acts.rights import FOR_OFFICE, OFFICE
-from ledger.aggregates.paper import is_one_paper, number_of, paper_marks, same_paper
+from ledger.aggregates.document_register import (
+    document_index_keys,
+    is_same_document,
+    is_same_document_ignoring_day,
+    normalised_number,
+)
 from ledger.aggregates.reprimand import (
-    MONTHLY_BATCH,
+    BATCH_CLAUSE,
     Month,
     NoPapers,
     NotInList,
@@ -27,7 +35,7 @@ from ledger.aggregates.reprimand import (
     ReprimandBatch,
     ReprimandBatchForwarded,
     ReprimandDocument,
-    batch_named,
+    batch_label,
 )
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.actors import Role
@@ -97,11 +105,11 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         assumed=[name for name in assumed if name != "sent_on" or not sent_on],
     )  # fmt: skip
     indexed_units = [(n, unit) for n, paper in enumerate(documents) for unit in paper.units]
-    registered_units(
+    check_registered_units(
         desk, [unit for _, unit in indexed_units], "documents", [n for n, _ in indexed_units]
     )
     batches = desk.ledger.states(ReprimandBatch).values() if documents else ()
-    duplicate_notices = (*_entered_twice(batches, documents),)
+    duplicate_notices = (*_duplicate_notices(batches, documents),)
     if not (adds_units or desk.replays):
         others = [b for b in batches if b.code(1) == season and b.code(2) != batch]
         _refuse_corrected_copies(desk, others, documents)
@@ -109,36 +117,42 @@ def forward(  # noqa: PLR0913 — each is a field of the body
         # Validate as one batch first, so that errors give a document's index in the request.
         decision(ReprimandBatch(stream=ReprimandBatch.stream_id(season, batch)))
         if documents:
-            receipt = desk.record([*_monthly(desk, season, documents, sent_on, decision)])
+            receipt = desk.record(
+                [*_monthly_batch_acts(desk, season, documents, sent_on, decision)]
+            )
             return receipt._replace(notices=duplicate_notices)
     receipt = desk.on(ReprimandBatch, season, batch).decide(decision)
-    elsewhere = (
+    wrong_month_notices = (
         both(
             f"{paper.document.printed} ban hành trong tháng {day:%m/%Y}, nhưng "
             "được ghi vào đợt của "
-            f"{batch_named(month)}; hãy xem lại ô «Tháng»",
+            f"{batch_label(month)}; hãy xem lại ô «Tháng»",
             f"{paper.document.printed} is dated {day:%Y-%m}, but is in the batch of {month}.",
         )
         for paper in documents
         if (day := paper.document.date) and not in_batch_of(month, day, rules(desk))
     )
-    return receipt._replace(notices=(*duplicate_notices, *elsewhere))
+    return receipt._replace(notices=(*duplicate_notices, *wrong_month_notices))
 
 
 def _refuse_corrected_copies(
     desk: Desk, batches: Collection[ReprimandBatch], documents: PapersForwarded
 ) -> None:
-    """Add a fault for each recorded document that a request repeats without one of its rows."""
+    """Add an error for each stored document repeated with another kind or without a unit."""
     by_number = defaultdict[str, list[ReprimandDocument]](list)
     for new in documents:
-        by_number[number_of(new.document)].append(new)
+        by_number[normalised_number(new.document)].append(new)
     for batch in batches:
-        for old in batch.standing:
-            same_number = by_number.get(number_of(old.document), ())
-            copies = [new for new in same_number if is_one_paper(old.document, new.document)]
+        for old in batch.unwithdrawn_documents:
+            same_number = by_number.get(normalised_number(old.document), ())
+            copies = [
+                new
+                for new in same_number
+                if is_same_document_ignoring_day(old.document, new.document)
+            ]
             repeated_units = {unit for new in copies if new.kind == old.kind for unit in new.units}
             missing_units = ", ".join(
-                unit for unit in batch.still_named(old.code) if unit not in repeated_units
+                unit for unit in batch.remaining_units(old.code) if unit not in repeated_units
             )
             if copies and missing_units:
                 title, position = old.document.printed, batch.position
@@ -153,39 +167,36 @@ def _refuse_corrected_copies(
                     f"corrects.position {position} and a corrects.reason. If both are right, set "
                     "adds_units.",
                 )
-                desk.faults.add(Refused(says, under=MONTHLY_BATCH, field="adds_units"))
+                desk.faults.add(Refused(says, under=BATCH_CLAUSE, field="adds_units"))
 
 
-def _entered_twice(
+def _duplicate_notices(
     batches: Collection[ReprimandBatch], documents: PapersForwarded
 ) -> Iterator[str]:
-    """Yield a warning for each reprimand that duplicates one in this or a stored batch."""
+    """Warn of each reprimand that this or a stored batch already has for one of its units."""
     stored_papers = [
-        (paper, batch_named(stored_batch.code(2)))
+        (paper, batch_label(stored_batch.code(2)))
         for stored_batch in batches
         for paper in stored_batch.documents.values()
     ]
     papers = [*stored_papers, *((new, "này") for new in documents)]
-    places = defaultdict[object, list[int]](list)
+    indexes_by_mark = defaultdict[object, list[int]](list)
     for index, (new, _) in enumerate(papers):
-        marks = paper_marks(new.document)
-        earlier = (
-            {other for mark in marks for other in places[mark]}
-            if index >= len(stored_papers)
-            else ()
-        )
+        marks = document_index_keys(new.document)
+        is_in_request = index >= len(stored_papers)
+        earlier = {n for mark in marks for n in indexes_by_mark[mark]} if is_in_request else ()
         for paper, batch in (papers[other] for other in sorted(earlier)):
-            if {*paper.units} & {*new.units} and same_paper(paper.document, new.document):
+            if {*paper.units} & {*new.units} and is_same_document(paper.document, new.document):
                 yield both(
                     f"{new.document.printed} đã có trong đợt {batch}, chỉ trừ điểm một lần",
                     f"{new.document.printed} was already forwarded; it costs points only once.",
                 )
                 break
         for mark in marks:
-            places[mark].append(index)
+            indexes_by_mark[mark].append(index)
 
 
-def _monthly(
+def _monthly_batch_acts(
     desk: Desk,
     season: str,
     documents: PapersForwarded,
@@ -197,11 +208,12 @@ def _monthly(
     `forward_all` decides the unsplit batch; its month, documents and date are overridden.
     """
     used_streams = desk.ledger.journal.streams(ReprimandBatch.stream_prefix(season))
-    dated_papers = [(paper.document.date, paper) for paper in documents if paper.document.date]
-    for month in sorted({f"{day:%Y-%m}" for day, _ in dated_papers}):
-        days, papers = zip(
-            *(pair for pair in dated_papers if f"{pair[0]:%Y-%m}" == month), strict=True
-        )
+    by_month = defaultdict[str, list[tuple[date, ReprimandDocument]]](list)
+    for paper in documents:
+        if issued_on := paper.document.date:
+            by_month[f"{issued_on:%Y-%m}"].append((issued_on, paper))
+    for month in sorted(by_month):
+        days, papers = zip(*by_month[month], strict=True)
         codes = (month if n == 1 else f"{month}-{n}" for n in count(1))
         streams = (ReprimandBatch.stream_id(season, code) for code in codes)
         day = sent_on or max(days)

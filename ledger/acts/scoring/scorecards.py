@@ -10,12 +10,12 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import criteria_for, registered_units
-from ledger.acts.needed import Needed, NeededWhen, Reason
+from ledger.acts.lookups import check_registered_units, criteria_for
 from ledger.acts.offering import SELF_SCORING, Offering
+from ledger.acts.required_fields import Needed, NeededWhen, Reason
 from ledger.acts.rights import COUNCIL, DEPUTY, HEAD, STANDING_BODY, UNIT
 from ledger.acts.scoring.cited_numbers import with_noted_papers
-from ledger.acts.scoring.recomputing import others_of
+from ledger.acts.scoring.recomputing import load_others_results
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
     OPEN_FOR_UNIT,
@@ -46,8 +46,8 @@ from ledger.kernel.values import DocumentRef
 from ledger.rulebook.deadlines import due_in_season, yearly_day
 from ledger.rulebook.total_line import is_total_only, total_leaves
 
-CARD = Scorecard.stream_template
-OF_UNIT = "seasons/{season}/units/{unit}/scorecard"
+CARD_STREAM = Scorecard.stream_template
+SCORECARD_PATH = "seasons/{season}/units/{unit}/scorecard"
 FirstLines = Annotated[
     tuple[SelfScored, ...],
     Called("Từng tiêu chí", "Điểm hoặc kết quả của mọi tiêu chí, gửi cùng một lần."),
@@ -57,12 +57,12 @@ FirstLines = Annotated[
 
 @act(
     "scorecard.submit",
-    OF_UNIT + "/submissions",
+    SCORECARD_PATH + "/submissions",
     says="Gửi điểm tự chấm",
     records="scorecard.self-score-submitted",
     about="score.self",
     may=(UNIT,),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages=OPEN_FOR_UNIT,
     ends_with_season=True,
     then=("scorecard.open-review",),
@@ -84,22 +84,22 @@ def submit(
     Points may be omitted where the criteria set computes them from a measured value, a count or a
     key. Resulting changes to other units' scorecards are recorded in the same transaction.
     """
-    return _first_points(desk, season, unit, lines, notes, document)
+    return _record_first_points(desk, season, unit, lines, notes, document)
 
 
 @act(
     "scorecard.enter",
-    OF_UNIT + "/first-scores",
+    SCORECARD_PATH + "/first-scores",
     says="Chấm điểm đơn vị không tự chấm",
     records="scorecard.self-score-submitted",
     about="score.review",
     may=(HEAD, DEPUTY),
-    stream=CARD,
+    stream=CARD_STREAM,
     ends_with_season=True,
     then=("scorecard.complete-review",),
     offer=Offering(
         stages=lambda rules: {CardStage.MISSING} if rules.scoring.self else OPEN_FOR_UNIT,
-        usual=lambda rules: not rules.scoring.self,
+        is_routine=lambda rules: not rules.scoring.self,
         latest_criteria=True,
     ),
 )
@@ -118,10 +118,10 @@ def enter(
     `TONG-DIEM`. Points for a criterion that another organisation scores are only a proposal: they
     do not count until that organisation has scored it.
     """
-    return _first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
+    return _record_first_points(desk, season, unit, lines, (), document, scorer_of(desk.mandate.by))
 
 
-def _first_points(
+def _record_first_points(
     desk: Desk,
     season: str,
     unit: str,
@@ -136,18 +136,22 @@ def _first_points(
     the review is opened too.
     """
     criteria, leaves = criteria_for(desk, season, unit)
-    unsent, rescaling = bool(entered_by) and desk.scope.rules.scoring.self, criteria.rescaling(unit)
+    unsent = bool(entered_by) and desk.scope.rules.scoring.self
+    rescaling = criteria.rescaling(unit)
     if unsent and is_total_only([line.criterion for line in lines]):
-        leaves, rescaling = total_leaves(criteria.scale()), None  # a total is on the scale already
-    is_compared = any(leaf.compares for leaf in leaves.values())
-    others, versions = others_of(desk, season, unit, criteria.stream) if is_compared else ({}, {})
+        leaves = total_leaves(criteria.scale())
+        rescaling = None  # a total is on the scale already
+    is_compared = any(leaf.is_against_leader for leaf in leaves.values())
+    others, versions = (
+        load_others_results(desk, season, unit, criteria.stream) if is_compared else ({}, {})
+    )
 
     def decision(card: Scorecard) -> Event | Sequence[Event]:
         submission = card.submit(
             lines,
             leaves,
             criteria=criteria.stream,
-            criteria_version=criteria.latest,
+            criteria_version=criteria.latest_version,
             rescaling=rescaling,
             scale=criteria.scale(),
             others=others,
@@ -167,12 +171,12 @@ def _first_points(
 
 @act(
     "scorecard.miss",
-    OF_UNIT + "/missing-submissions",
+    SCORECARD_PATH + "/missing-submissions",
     says="Ghi nhận đơn vị không gửi điểm tự chấm",
     records="scorecard.self-score-missing",
     about="score.self",
     may=(HEAD, DEPUTY, STANDING_BODY),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages={CardStage.EMPTY},
     ends_with_season=True,
     offer=Offering(needs=(SELF_SCORING,)),
@@ -181,18 +185,23 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
     """Record that the unit submitted no self-score; allowed only after the deadline."""
     year = desk.ledger.state(ClusterYear, season, desk.scope.cluster)
     due, season_state = year.self_score_due, desk.scope.season_state
-    last, set_by = None, "quy chế của cụm, khối"
+    deadline, set_by = None, "quy chế của cụm, khối"
     if season_state and season_state.starts_on and season_state.ends_on:
-        days, school = (season_state.starts_on, season_state.ends_on), season_state.kind == "SCHOOL"
+        days = season_state.starts_on, season_state.ends_on
+        school = season_state.kind == "SCHOOL"
         if by_rules := due_in_season(
             "SELF_SCORE", *days, school=school, regulation=desk.scope.rules
         ):
-            last, set_by = by_rules.last, "quy định"
+            deadline, set_by = by_rules.last, "quy định"
         elif due:
-            last = yearly_day(due[0], *days)
+            deadline = yearly_day(due[0], *days)
     return desk.on(Scorecard, season, unit).decide(
-        lambda card: card.miss(
-            reason=reason, on=desk.mandate.on, due=last, set_by=set_by, no_head=_no_head(desk)
+        lambda card: card.record_missing_self_score(
+            reason=reason,
+            on=desk.mandate.on,
+            due=deadline,
+            set_by=set_by,
+            no_head=_has_no_review(desk),
         ),
         relies_on={year.stream: year.version},
     )
@@ -200,12 +209,12 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
 
 @act(
     "scorecard.return",
-    OF_UNIT + "/returns",
+    SCORECARD_PATH + "/returns",
     says="Trả lại phiếu tự chấm",
     records="scorecard.returned",
     about="score.review",
     may=(HEAD, DEPUTY),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages={CardStage.SUBMITTED},
     ends_with_season=True,
     then=("scorecard.submit",),
@@ -214,18 +223,18 @@ def miss(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = Non
 def send_back(desk: Desk, season: SeasonCode, unit: UnitCode, *, reason: Reason = None) -> Receipt:
     """Send the card back to the unit for a new self-score, before the review opens."""
     return desk.on(Scorecard, season, unit).decide(
-        lambda card: card.send_back(reason=reason, no_head=_no_head(desk))
+        lambda card: card.send_back(reason=reason, no_head=_has_no_review(desk))
     )
 
 
 @act(
     "scorecard.request-explanation",
-    OF_UNIT + "/explanation-requests",
+    SCORECARD_PATH + "/explanation-requests",
     says="Yêu cầu giải trình",
     records="scorecard.explanation-requested",
     about="score.review",
     may=(HEAD, DEPUTY),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
     then=("scorecard.explain",),
@@ -247,12 +256,12 @@ def request_explanation(
 
 @act(
     "scorecard.explain",
-    OF_UNIT + "/explanations",
+    SCORECARD_PATH + "/explanations",
     says="Giải trình",
     records="scorecard.explanation-given",
     about="score.review",
     may=(UNIT,),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
     then=("scorecard.answer-explanation",),
@@ -281,12 +290,12 @@ def explain(
 
 @act(
     "scorecard.answer-explanation",
-    OF_UNIT + "/explanation-answers",
+    SCORECARD_PATH + "/explanation-answers",
     says="Trả lời giải trình",
     records="scorecard.explanation-answered",
     about="score.review",
     may=(HEAD, DEPUTY),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages=OPEN_FOR_HEAD,
     ends_with_season=True,
 )
@@ -305,19 +314,19 @@ def answer_explanation(
     """
     return desk.on(Scorecard, season, unit).decide(
         lambda card: card.answer_explanation(
-            explanation, accepted=accepted, reason=reason, no_head=_no_head(desk)
+            explanation, accepted=accepted, reason=reason, no_head=_has_no_review(desk)
         )
     )
 
 
 @act(
     "scorecard.close",
-    OF_UNIT + "/closings",
+    SCORECARD_PATH + "/closings",
     says="Đóng phiếu",
     records="scorecard.closed",
     about="score.council",
     may=(STANDING_BODY, COUNCIL),
-    stream=CARD,
+    stream=CARD_STREAM,
     stages={*CardStage} - {CardStage.CLOSED},
     locks="Sau khi đóng phiếu, đơn vị và cụm, khối không sửa được gì trong phiếu nữa.",
 )
@@ -339,7 +348,7 @@ def close(
     """
     relies_on: dict[str, int] = {}
     if successor is not None:
-        registered_units(desk, [successor], "successor")
+        check_registered_units(desk, [successor], "successor")
         predecessor = desk.ledger.state(Unit, unit)
         relies_on[predecessor.stream] = predecessor.version
         if outcome == "CARRIED":
@@ -351,6 +360,6 @@ def close(
     )
 
 
-def _no_head(desk: Desk) -> bool:
+def _has_no_review(desk: Desk) -> bool:
     """Return whether the regulation has no review of scores by the cluster's head."""
     return not desk.scope.rules.scoring.review

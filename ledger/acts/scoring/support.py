@@ -1,18 +1,19 @@
-"""Acts that support the standing body: other offices' evidence, and reports to the district.
+"""Commands with which other offices supply evidence, and results are reported to the district.
 
-Văn phòng HĐND và UBND, phòng Tài chính - Kế hoạch and Thanh tra collect results together with the
-standing body (C.3-1), which aggregates them and reports to the district (C.2-2).
+The standing body is the council's secretariat. Văn phòng HĐND và UBND, phòng Tài chính - Kế hoạch
+and Thanh tra (the office, finance and inspectorate) collect results with it (clause C.3-1 of the
+regulation). It aggregates them and reports to the district (C.2-2).
 """
 
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
 from ledger.acts.lookups import criteria_for, require_registered
-from ledger.acts.needed import Paper
 from ledger.acts.offering import Offering
 from ledger.acts.organising.seasons import SEASON
+from ledger.acts.required_fields import Paper
 from ledger.acts.rights import COUNCIL, FINANCE, FOR_ANYBODY, INSPECTORATE, OFFICE, STANDING_BODY
-from ledger.acts.working_year.meetings import MANY
+from ledger.acts.working_year.meetings import LIST_LIMIT
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.evidence import Evidence
 from ledger.aggregates.season import RecipientBody, Season
@@ -92,7 +93,7 @@ def report_results(
             "Mã của từng cụm, khối; bỏ trống là tất cả cụm, khối của Hội đồng.",
             ["CUM-06"],
         ),
-        MANY,
+        LIST_LIMIT,
     ] = (),
     sent_on: SentOn | None = None,
     document: Paper = None,
@@ -100,7 +101,7 @@ def report_results(
 ) -> Receipt:
     """Report the results of the clusters named, or of all the council's, to the district."""
     require_registered(desk, [to], "to", "body")
-    desk.faults.once(clusters, field="clusters")
+    desk.faults.check_unique(clusters, field="clusters")
     units = units_by_cluster(desk)
     for index, code in enumerate(clusters):
         desk.faults.check(

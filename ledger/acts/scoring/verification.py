@@ -19,25 +19,24 @@ from typing import Annotated, NamedTuple
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.combined import Combined
-from ledger.acts.faults import at_places, of_part, placed_at
-from ledger.acts.lookups import cards_here, with_cards_here, with_groups
-from ledger.acts.needed import NeededWhen, Reason, Seen
+from ledger.acts.combined import CombinedCommand
+from ledger.acts.faults import errors_at_line_paths, with_line_paths, with_path_prefix
+from ledger.acts.lookups import CLUSTER_PATH, check_handled_units, handled_units, with_groups
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import NeededWhen, Reason, Seen
 from ledger.acts.rights import COUNCIL, STANDING_BODY
 from ledger.acts.scope import Scope, resolve
+from ledger.acts.scoring.bulk_commands import Units, no_card_waiting_error
 from ledger.acts.scoring.cited_numbers import CitedNumbers
-from ledger.acts.scoring.determining import CitedPapers, Withdrawals, determining
-from ledger.acts.scoring.repeated_cuts import (
+from ledger.acts.scoring.determinations import CitedPapers, Withdrawals, build_determination
+from ledger.acts.scoring.repeated_deductions import (
     OtherMatter,
     PointCut,
-    places_of_cited,
-    refuse_repeated,
+    cited_reprimand_keys,
+    refuse_repeated_deductions,
 )
-from ledger.acts.scoring.review import OF_CLUSTER
-from ledger.acts.scoring.whole_cluster import Units, none_waits
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, StatedFigure
-from ledger.aggregates.scorecard.stages import before_council
+from ledger.aggregates.scorecard.stages import stages_ready_for_council
 from ledger.aggregates.scorecard.terms import ForOther
 from ledger.journal.journal import Act, Receipt
 from ledger.kernel.bilingual import both
@@ -77,25 +76,27 @@ class _Step(NamedTuple):
     """A line to record as one event.
 
     Attributes:
-        place: The index of the request's line that it comes from, for error paths.
+        line_index: The index of the request's line that it comes from, for error paths.
         line: The points to record.
         alongside: The groups on the same scorecard whose points this request also sets.
     """
 
-    place: int
+    line_index: int
     line: VerifiedLine
     alongside: Collection[str]
 
 
 @act(
     VERIFY,
-    OF_CLUSTER + "/verifications",
+    CLUSTER_PATH + "/verifications",
     says="Thẩm định điểm của nhiều đơn vị",
     records="scorecard.verified",
     about="score.council",
     may=(COUNCIL, STANDING_BODY),
     stages={CardStage.AGREED},
-    offer=Offering(stages=before_council, cards=lambda card, _: card.leaves, outsiders=True),
+    offer=Offering(
+        stages=stages_ready_for_council, cards=lambda card, _: card.leaves, names_outsiders=True
+    ),
 )
 def verify_scores(
     desk: Desk,
@@ -126,22 +127,22 @@ def verify_scores(
     # If `units` is empty, the receipt's notices list the scorecards that were skipped, and why.
     faults, rules = desk.faults, desk.scope.rules
     season_clusters = units_in_season(desk.ledger, season) if all_clusters or lines else ()
-    scopes = _scopes(desk, season, (cluster, *season_clusters))
+    scopes = _scopes_by_unit(desk, season, (cluster, *season_clusters))
     units_in_scope = [u for u, scope in scopes.items() if all_clusters or scope.cluster == cluster]
-    faults.once(units, field="units")
+    faults.check_unique(units, field="units")
     if not {*units} <= {*units_in_scope}:
         # Called only to report an error for each unit that this cluster does not handle.
-        with_cards_here(desk, units, "units")
+        check_handled_units(desk, units, "units")
     _check_lines(desk, season, lines, scopes, document, other_matter=other_matter)
 
     cards = desk.states(Scorecard, [Scorecard.stream_id(season, unit) for unit in units_in_scope])
-    waiting = [card.code(2) for card in cards if card.waits_for_council(rules)]
+    waiting = [card.unit for card in cards if card.waits_for_council(rules)]
     changed_units = [line.unit for line in lines]
     units_to_verify = dict.fromkeys((*(units or waiting), *changed_units))
     if not units_to_verify:
-        raise none_waits(cards)
-    transaction = Combined(desk)
-    for index, line, alongside in _in_order(desk, season, lines):
+        raise no_card_waiting_error(cards)
+    transaction = CombinedCommand(desk)
+    for index, line, alongside in _ordered_steps(desk, season, lines):
         with transaction.part("lines", index) as part:
             _record_line(replace(part, scope=scopes[line.unit]), season, line, document, alongside)
     verify = partial(Scorecard.verify, document=document, rules=rules)
@@ -161,16 +162,20 @@ def verify_scores(
                     changed_card = part.ledger.state(Scorecard, season, unit)
                     if not changed_card.waits_for_council(rules):
                         continue
-                # `of_part` makes the decision's errors point to this path in the request.
+                # `with_path_prefix` makes the decision's errors point to this path in the request.
                 path = ("units", index) if unit in units else ()
                 acts.append(
-                    Act(Scorecard, Scorecard.stream_id(season, unit), of_part(verify, *path))
+                    Act(
+                        Scorecard,
+                        Scorecard.stream_id(season, unit),
+                        with_path_prefix(verify, *path),
+                    )
                 )
             if acts:
                 replace(part, scope=scope).record(acts)
     receipt = transaction.record()
-    skipped_cards = (card for card in cards if not units and card.code(2) not in units_to_verify)
-    notices = map(names_now(desk.ledger).within, _skipped_notices(skipped_cards))
+    skipped_cards = (card for card in cards if not units and card.unit not in units_to_verify)
+    notices = map(names_now(desk.ledger).replace_codes, _skipped_notices(skipped_cards))
     return receipt._replace(notices=(*receipt.notices, *notices))
 
 
@@ -183,16 +188,16 @@ def _check_lines(
     *,
     other_matter: bool,
 ) -> None:
-    """Refuse changed points that have no scorecard or document, or that may repeat a deduction."""
+    """Refuse lines that are duplicated, lack a card or document, or may repeat a deduction."""
     faults = desk.faults
-    faults.once((f"{line.unit}, {line.criterion}" for line in lines), field="lines")
+    faults.check_unique((f"{line.unit}, {line.criterion}" for line in lines), field="lines")
     for index, line in enumerate(lines):
         says = both(
             f"{line.unit} không có phiếu chấm điểm trong năm này",
             f"{line.unit} has no scorecard in this season.",
         )
         faults.check(line.unit in scopes, says, path=("lines", index, "unit"))
-    faults.basis(
+    faults.require_justification(
         document or not lines,
         both(
             "thẩm định có đổi điểm thì phải dẫn văn bản",
@@ -204,13 +209,15 @@ def _check_lines(
     if lines:
         faults.refuse()
     for line in (line for line in lines if not (other_matter or line.itemises)):
-        reprimand_keys = places_of_cited(season, line.reprimands)
+        reprimand_keys = cited_reprimand_keys(season, line.reprimands)
         grounds = line.reason, [document], line.cited_numbers, reprimand_keys
         card = desk.state(Scorecard, Scorecard.stream_id(season, line.unit))
-        refuse_repeated(desk, card, [PointCut(line.criterion, line.seen, line.points, *grounds)])
+        refuse_repeated_deductions(
+            desk, card, [PointCut(line.criterion, line.seen, line.points, *grounds)]
+        )
 
 
-def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Scope]:
+def _scopes_by_unit(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Scope]:
     """Return for each unit the scope of the cluster that handles its card."""
     scopes = (
         desk.scope
@@ -218,10 +225,10 @@ def _scopes(desk: Desk, season: str, clusters: Iterable[str]) -> Mapping[str, Sc
         else resolve(desk.ledger, {"season": season, "cluster": cluster}, desk.mandate.on)
         for cluster in dict.fromkeys(clusters)
     )
-    return {unit: scope for scope in scopes for unit in cards_here(replace(desk, scope=scope))}
+    return {unit: scope for scope in scopes for unit in handled_units(replace(desk, scope=scope))}
 
 
-def _in_order(desk: Desk, season: str, lines: Sequence[VerifiedLine]) -> list[_Step]:
+def _ordered_steps(desk: Desk, season: str, lines: Sequence[VerifiedLine]) -> list[_Step]:
     """Return the steps that record `lines`, in the order in which to record them.
 
     That is the request's order, unless a unit's scorecard has groups to take into account.
@@ -234,9 +241,9 @@ def _in_order(desk: Desk, season: str, lines: Sequence[VerifiedLine]) -> list[_S
         card = with_groups(desk, card, [lines[n].criterion for n in indexes])
         if card.groups:
             steps |= {n: [] for n in indexes}
-            # Collect the plan's errors. They index this unit's lines only, so `placed_at` maps
-            # them back to indexes in the whole request.
-            with desk.faults.at(), placed_at("lines", [("lines", n) for n in indexes]):
+            # Collect the plan's errors. They index this unit's lines only, so
+            # `errors_at_line_paths` maps them back to indexes in the whole request.
+            with desk.faults.at(), errors_at_line_paths("lines", [("lines", n) for n in indexes]):
                 steps[indexes[0]] = [*_plan_steps(card, lines, indexes)]
     return [step for line_steps in steps.values() for step in line_steps]
 
@@ -254,7 +261,8 @@ def _plan_steps(
     line_points = card.figures(Layer.COUNCIL)
     stated_codes = {f.criterion for f in figures} | {f.criterion for f in plan if not f.restates}
     for source, code, points, restates, itemises in plan:
-        line, current = lines[places[source]], card.figure(code, Layer.COUNCIL)
+        line = lines[places[source]]
+        current = card.figure(code, Layer.COUNCIL)
         # The plan may add points for a group that the request has no line for.
         if code != line.criterion:
             line = VerifiedLine(
@@ -268,9 +276,9 @@ def _plan_steps(
         if not restates:
             line = line.model_copy(update={"seen": seen_points, "itemises": bool(itemises)})
             yield _Step(places[source], line, stated_codes & card.groups.keys())
-        # Track the points after this step. For a group, `as_line` sets the part of its points
+        # Track the points after this step. For a group, `line_change` sets the part of its points
         # that is not broken down by criterion.
-        line_points |= card.as_line(code, points, line_points)
+        line_points |= card.line_change(code, points, line_points)
 
 
 def _record_line(
@@ -281,7 +289,7 @@ def _record_line(
     alongside: Collection[str],
 ) -> None:
     """Record one line as its own event, so that a reprimand is charged only with that line."""
-    decision, relies_on = determining(
+    decision, relies_on = build_determination(
         desk, line.unit, [line], reprimands=dict(enumerate(line.reprimands)),
         withdrawals=dict(enumerate(line.withdrawals)), document=document, reason=line.reason,
         cited_numbers=line.cited_numbers, for_other=line.for_other,
@@ -291,7 +299,7 @@ def _record_line(
     # The caller's part already prefixes errors with this line's path, so `[()]` strips the
     # decision's own prefix, ("lines", 0).
     desk.on(Scorecard, season, line.unit).decide(
-        at_places(decision, "lines", [()]), relies_on=relies_on
+        with_line_paths(decision, "lines", [()]), relies_on=relies_on
     )
 
 
@@ -299,7 +307,7 @@ def _skipped_notices(cards: Iterable[Scorecard]) -> Iterator[str]:
     """Yield one message for each reason why scorecards were skipped, listing their units."""
     units = defaultdict(list)
     for card in cards:
-        units[card.why_not_waiting].append(card.code(2))
+        units[card.why_not_waiting].append(card.unit)
     for reason, codes in units.items():
         yield both(
             f"lần này không thẩm định {', '.join(codes)}: {reason}",

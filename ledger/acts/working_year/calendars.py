@@ -3,6 +3,7 @@
 from typing import Annotated
 
 from ledger.acts.act import Desk, act
+from ledger.acts.lookups import CLUSTER_PATH
 from ledger.acts.offering import Offering
 from ledger.acts.rights import HEAD, MEMBER, STANDING_BODY
 from ledger.aggregates.calendar_feed import AddressLabel, CalendarFeed, SecretHash
@@ -13,12 +14,11 @@ from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.terms import ClusterCode, SeasonCode
 
 FEED = CalendarFeed.stream_template
-OF_CLUSTER = "seasons/{season}/clusters/{cluster}"
 
 
 @act(
     "calendar.issue-address",
-    OF_CLUSTER + "/calendar-addresses",
+    CLUSTER_PATH + "/calendar-addresses",
     says="Cấp địa chỉ bí mật để theo dõi lịch nghĩa vụ",
     may=(HEAD, MEMBER, STANDING_BODY),
     entering="NEVER",
@@ -41,7 +41,7 @@ def issue_address(
 
 @act(
     "calendar.revoke-address",
-    OF_CLUSTER + "/calendar-address-revocations",
+    CLUSTER_PATH + "/calendar-address-revocations",
     says="Thu hồi địa chỉ bí mật của lịch nghĩa vụ",
     may=(HEAD, MEMBER, STANDING_BODY),
     entering="NEVER",

@@ -1,7 +1,11 @@
 """Commands that record a meeting together with what it decided (kỳ họp và kết quả), atomically.
 
-The preparatory meeting agrees the scores; the year-end conference votes, nominates units for awards
-and introduces next year's leadership. Each of these steps is run as its own command.
+The preparatory meeting agrees the scorecards ("cards") of a cluster's units; the year-end
+conference votes, nominates units for awards and puts forward ("introduces") next year's leaders.
+Each step is a command of its own. Inside `transaction.part(*path)` it sees the events of earlier
+steps, and a refusal is not raised but collected in `desk.faults`, under that path of the request.
+`desk` is the whole command's context, and `part` that of one step. `Called` gives a field's
+Vietnamese label and help text; `NeededWhen` tells users when an optional field is required.
 """
 
 from collections.abc import Sequence
@@ -12,20 +16,20 @@ from pydantic import Field
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
 from ledger.acts.awarding.award_procedure import CountedVotes, record_cluster_ballot
 from ledger.acts.awarding.awards import must_be_award, nominate
-from ledger.acts.combined import Combined
+from ledger.acts.combined import CombinedCommand
 from ledger.acts.disagreements.disputes import settle
-from ledger.acts.lookups import require_registered
-from ledger.acts.needed import Needed, NeededWhen
+from ledger.acts.lookups import CLUSTER_PATH, require_registered
 from ledger.acts.offering import CONFERRING, PREPARING, Offering
 from ledger.acts.organising.clusters_leadership import introduce
+from ledger.acts.required_fields import Needed, NeededWhen
 from ledger.acts.rights import DELEGATED, HEAD
 from ledger.acts.scope import resolve
 from ledger.acts.scoring.adjustments import Adjusted
-from ledger.acts.scoring.agreement import AGREED_FOR_GOOD, Agreed, agree
-from ledger.acts.scoring.repeated_cuts import OtherMatter
-from ledger.acts.scoring.review import OF_CLUSTER, adjust_all
+from ledger.acts.scoring.agreement import AGREEMENT_LOCK_WARNING, Agreed, agree
+from ledger.acts.scoring.repeated_deductions import OtherMatter
+from ledger.acts.scoring.review import adjust_all
 from ledger.acts.working_year.meeting_details import UnitCame, detail, record_content
-from ledger.acts.working_year.meetings import MANY, hold
+from ledger.acts.working_year.meetings import LIST_LIMIT, hold
 from ledger.aggregates.award.terms import Against, Blank, InFavour
 from ledger.aggregates.dispute.terms import Settlement
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -55,17 +59,17 @@ from ledger.kernel.terms import (
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, Points, Value, viet
 from ledger.rulebook.leadership import LeadingRole
+from ledger.rulebook.meeting_requirements import AgendaItem, missing_delegates
 from ledger.rulebook.regulation import NominatedLevel
-from ledger.rulebook.sessions import AgendaItem, lacking
 
-MEMBERS = clause_about("cluster.members")
+MEMBERSHIP_CLAUSE = clause_about("cluster.members")
 
 
 class Attended(Value):
     """A member of the cluster on the day of a meeting: who came from it, if anyone."""
 
     unit: UnitCode
-    came: PartsCame = ()
+    came: PartsCame = ()  # who attended for the unit; empty if the unit was absent
     in_writing: Annotated[
         bool, Called("Vắng, có ý kiến bằng văn bản", "Đơn vị vắng mặt nhưng đã gửi ý kiến.")
     ] = False
@@ -112,20 +116,23 @@ class IntroducedHere(Value):
 
 
 NewMeeting = Annotated[MeetingCode, NEW_CODE]
-_NO_CHAIR = "phải ghi đơn vị chủ trì"
-Chairing = Annotated[Chair | None, Needed(_NO_CHAIR)]
+_NO_CHAIR = "phải ghi đơn vị chủ trì"  # «name the chairing unit»
+RequiredChair = Annotated[Chair | None, Needed(_NO_CHAIR)]
 Attendance = Annotated[
     tuple[Attended, ...],
     Called("Dự họp", "Từng đơn vị thành viên; đơn vị không ghi ở đây là vắng."),
     Field(min_length=1, max_length=1_000),
     JUDGES_OTHERS,
 ]
-Treated = Annotated[tuple[AgendaItem, ...], *ItemsTreated.__metadata__[:1], Field(max_length=50)]
-Concluded = Annotated[
+# Reuses the first annotation of `ItemsTreated`, its label, without the constraints.
+AgendaItems = Annotated[
+    tuple[AgendaItem, ...], *ItemsTreated.__metadata__[:1], Field(max_length=50)
+]
+Conclusions = Annotated[
     Content | None, NeededWhen("khi ghi nội dung đã bàn mà không dẫn biên bản cuộc họp")
 ]
-Invited = Annotated[Guests, MANY]
-ChangedHere = Annotated[
+GuestList = Annotated[Guests, LIST_LIMIT]
+MeetingAdjustments = Annotated[
     tuple[Adjusted, ...],
     Called("Điểm sửa tại cuộc họp", "Các tiêu chí mà cuộc họp thống nhất điểm khác."),
     Field(max_length=5_000),
@@ -144,15 +151,15 @@ AgreedCards = Annotated[
 
 @act(
     "cluster.hold-preparatory",
-    OF_CLUSTER + "/preparatory-meetings",
+    CLUSTER_PATH + "/preparatory-meetings",
     says="Họp trừ bị: ghi cuộc họp và thống nhất điểm",
     records="meeting.held meeting.attendance-detailed scorecard.scores-agreed",
     about="score.agree",
     may=(HEAD, DELEGATED),
     ends_with_season=True,
-    locks=AGREED_FOR_GOOD,
+    locks=AGREEMENT_LOCK_WARNING,
     then=("dispute.escalate", "year.report-agreed-scores", "cluster.hold-conference"),
-    offer=Offering(needs=(PREPARING,), shared=True, outsiders=True, holds_meeting=True),
+    offer=Offering(needs=(PREPARING,), shared=True, names_outsiders=True, holds_meeting=True),
 )
 def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -160,14 +167,14 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     cluster: ClusterCode,
     *,
     meeting: NewMeeting,
-    chair: Chairing = None,
+    chair: RequiredChair = None,
     attendance: Attendance,
-    guests: Invited = (),
+    guests: GuestList = (),
     standing_body_present: StandingBodyCame = False,
     minutes: Minutes | None = None,
-    items: Treated = (),
-    content: Concluded = None,
-    lines: ChangedHere = (),
+    items: AgendaItems = (),
+    content: Conclusions = None,
+    lines: MeetingAdjustments = (),
     reason: WhyChanged = None,
     settled: Settlements = (),
     cards: AgreedCards = (),
@@ -178,7 +185,7 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
     Lines that are `unsettled` stay open for the council. Figures changed at the meeting rest on its
     minutes if they name no document of their own.
     """
-    transaction = Combined(desk)
+    transaction = CombinedCommand(desk)
     _add_meeting(
         transaction, desk, season, cluster, MeetingKind.PREPARATORY, meeting, attendance,
         chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
@@ -193,14 +200,14 @@ def hold_preparatory(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "cluster.hold-conference",
-    OF_CLUSTER + "/year-end-conferences",
+    CLUSTER_PATH + "/year-end-conferences",
     says="Hội nghị tổng kết: ghi hội nghị, bỏ phiếu, suy tôn",
     records="meeting.held meeting.attendance-detailed award.nominated",
     about="meeting.yearend",
     may=(HEAD, DELEGATED),
     ends_with_season=True,
     then=("year.report", "award.receive-file"),
-    offer=Offering(needs=(CONFERRING,), shared=True, outsiders=True, holds_meeting=True),
+    offer=Offering(needs=(CONFERRING,), shared=True, names_outsiders=True, holds_meeting=True),
 )
 def hold_conference(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,
@@ -208,14 +215,14 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     cluster: ClusterCode,
     *,
     meeting: NewMeeting,
-    chair: Chairing = None,
+    chair: RequiredChair = None,
     attendance: Attendance,
-    guests: Invited = (),
+    guests: GuestList = (),
     standing_body_present: StandingBodyCame = False,
     council_observer: ObserverCame = False,
     minutes: Minutes | None = None,
-    items: Treated = (),
-    content: Concluded = None,
+    items: AgendaItems = (),
+    content: Conclusions = None,
     elected: Annotated[
         tuple[Elected, ...],
         Called("Bỏ phiếu, suy tôn", "Từng đơn vị được bỏ phiếu hoặc suy tôn."),
@@ -233,7 +240,7 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     for_season: Annotated[
         SeasonCode | None, NeededWhen("khi giới thiệu cụm, khối trưởng, cụm, khối phó năm sau")
     ] = None,
-    lines: ChangedHere = (),
+    lines: MeetingAdjustments = (),
     reason: WhyChanged = None,
     settled: Settlements = (),
     cards: AgreedCards = (),
@@ -245,48 +252,70 @@ def hold_conference(  # noqa: PLR0913 — each is a field of the body
     on the minutes of the conference if there is no paper of their own. If the conference agrees
     open cards, `lines`, `settled` and `cards` are as at a preparatory meeting, and come first.
     """
-    transaction = Combined(desk)
-    if items and introduced:
+    transaction = CombinedCommand(desk)
+    if items and introduced:  # an agenda, if given, must list the introduction too
         items = tuple(dict.fromkeys((*items, "LEADERSHIP_INTRODUCED")))
     _add_meeting(
         transaction, desk, season, cluster, MeetingKind.YEAREND, meeting, attendance,
         chair=chair, guests=guests, standing_body=standing_body_present, minutes=minutes,
         items=items, content=content, observer=council_observer,
     )  # fmt: skip
-    in_writing = sum(member.in_writing for member in attendance)
-    desk.faults.once((nominee.unit for nominee in elected), field="elected")
-    if desk.scope.rules.scoring.agreed:
+    written_vote_count = sum(member.in_writing for member in attendance)
+    desk.faults.check_unique((nominee.unit for nominee in elected), field="elected")
+    has_agreement_step = desk.scope.rules.scoring.agreed
+    if has_agreement_step:
         _add_agreement(
             transaction, desk, season, cluster, meeting, minutes, lines, reason, settled, cards,
             other_matter=other_matter,
         )  # fmt: skip
     else:
-        says = "quy định không có bước thống nhất điểm"
+        says = "quy định không có bước thống nhất điểm"  # «the regulation has no such step»
         desk.faults.check(not (lines or settled or cards), says, field="cards")
     _add_elections(
         transaction, desk, season, cluster, meeting, elected,
-        in_writing=in_writing, minutes=minutes, ballot_paper=document or minutes,
+        written_vote_count=written_vote_count, minutes=minutes, ballot_paper=document or minutes,
     )  # fmt: skip
-    says = "phải ghi năm thi đua mà đơn vị được giới thiệu làm trưởng, phó"
-    if introduced and desk.faults.check(for_season, says, field="for_season"):
-        for index, leader in enumerate(introduced):
-            with transaction.part("introduced", index) as part:
-                introduce(
-                    part, season, cluster, unit=leader.unit, role=leader.role,
-                    for_season=for_season or "", meeting=meeting, document=minutes,
-                )  # fmt: skip
+    if introduced:
+        _add_introductions(
+            transaction, desk, season, cluster, meeting, introduced,
+            for_season=for_season, minutes=minutes,
+        )  # fmt: skip
     return transaction.record()
 
 
+def _add_introductions(
+    transaction: CombinedCommand,
+    desk: Desk,
+    season: str,
+    cluster: str,
+    meeting: str,
+    leaders: Sequence[IntroducedHere],
+    *,
+    for_season: str | None,
+    minutes: DocumentRef | None,
+) -> None:
+    """Add the units put forward to lead the cluster; an error if `for_season` is not given."""
+    says = "phải ghi năm thi đua mà đơn vị được giới thiệu làm trưởng, phó"
+    desk.faults.check(for_season, says, field="for_season")
+    if not for_season:
+        return
+    for index, leader in enumerate(leaders):
+        with transaction.part("introduced", index) as part:
+            introduce(
+                part, season, cluster, unit=leader.unit, role=leader.role,
+                for_season=for_season, meeting=meeting, document=minutes,
+            )  # fmt: skip
+
+
 def _add_elections(  # noqa: PLR0913 — each is a fact of the meeting
-    transaction: Combined,
+    transaction: CombinedCommand,
     desk: Desk,
     season: str,
     cluster: str,
     meeting: str,
     nominees: Sequence[Elected],
     *,
-    in_writing: int,
+    written_vote_count: int,
     minutes: DocumentRef | None,
     ballot_paper: DocumentRef | None,
 ) -> None:
@@ -301,19 +330,21 @@ def _add_elections(  # noqa: PLR0913 — each is a fact of the meeting
             with transaction.part("elected", index) as part:
                 record_cluster_ballot(
                     part, season, cluster, level=level, meeting=meeting,
-                    in_writing=in_writing, results=(votes,), document=ballot_paper,
+                    in_writing=written_vote_count, results=(votes,), document=ballot_paper,
                 )  # fmt: skip
         if nominee.nominated:
             with transaction.part("elected", index) as part:
                 nominate(part, season, unit, level=level, meeting=meeting, document=minutes)
+        # A title is an award that a unit can hold in addition to its main one (`level`).
         for title in dict.fromkeys(title for title in nominee.titles if title != level):
             with transaction.part("elected", index) as part:
-                must_be_award(part, title, [c for c in rules.requestable if c in rules.titles])
+                allowed_titles = [code for code in rules.requestable if code in rules.titles]
+                must_be_award(part, title, allowed_titles)
                 nominate(part, season, unit, level=title, meeting=meeting, document=minutes)
 
 
 def _add_agreement(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
-    transaction: Combined,
+    transaction: CombinedCommand,
     desk: Desk,
     season: str,
     cluster: str,
@@ -335,16 +366,7 @@ def _add_agreement(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
                 documents=(minutes,) if minutes else (), other_matter=other_matter,
             )  # fmt: skip
     for index, settlement in enumerate(settlements):
-        scope = resolve(
-            desk.ledger,
-            {"season": season, "dispute": settlement.dispute},
-            desk.mandate.on,
-            strict=False,
-        )
-        says = f"ý kiến {settlement.dispute} không thuộc cụm, khối {cluster}"
-        if desk.faults.check(
-            scope.cluster == cluster, says, under=MEMBERS, path=("settled", index)
-        ):
+        if _check_dispute_in_cluster(desk, season, cluster, settlement.dispute, index):
             with transaction.part("settled", index) as part:
                 settle(
                     part, season, settlement.dispute, outcome=settlement.outcome, meeting=meeting
@@ -354,8 +376,20 @@ def _add_agreement(  # noqa: PLR0913, PLR0917 — each is a fact of the meeting
             agree(part, season, cluster, meeting=meeting, cards=cards, document=minutes)
 
 
+def _check_dispute_in_cluster(
+    desk: Desk, season: str, cluster: str, dispute: str, index: int
+) -> bool:
+    """Return whether a disagreement belongs to the cluster; if not, add an error at `index`."""
+    dispute_path = {"season": season, "dispute": dispute}
+    dispute_cluster = resolve(desk.ledger, dispute_path, desk.mandate.on, strict=False).cluster
+    says = f"ý kiến {dispute} không thuộc cụm, khối {cluster}"
+    return desk.faults.check(
+        dispute_cluster == cluster, says, under=MEMBERSHIP_CLAUSE, path=("settled", index)
+    )
+
+
 def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
-    transaction: Combined,
+    transaction: CombinedCommand,
     desk: Desk,
     season: str,
     cluster: str,
@@ -376,46 +410,31 @@ def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
     If the meeting is refused, a stand-in attended by all members takes its place, so that its
     decisions are checked too and all errors are reported together.
     """
-    state, day = desk.scope.cluster_state, desk.mandate.on
-    members = state.roster(day) if state else ()
+    members = _current_members(desk)
     _check_attendance(desk, members, attendance)
     require_registered(desk, guests, "guests")
     desk.faults.check(chair, _NO_CHAIR, under=kind.clause, field="chair")
-    present = [member.unit for member in attendance if member.came and member.unit in members]
+    member_rows = [row for row in attendance if row.unit in members]
+    present = [row.unit for row in member_rows if row.came]
+    absent_in_writing = tuple(row.unit for row in member_rows if row.in_writing and not row.came)
+    outside_guests = [guest for guest in guests if guest not in members]
+    # A missing chair is reported above. Substitute one, so that `hold` checks the rest.
+    chair = chair or next(iter(present), "")
     is_recorded = False
     with transaction.part() as part:
         hold(
-            part, season, meeting, kind=kind, cluster=cluster,
-            chair=chair or next(iter(present), ""),
-            present=(*present, *(g for g in guests if g not in members)),
-            absent_in_writing=tuple(
-                member.unit
-                for member in attendance
-                if member.in_writing and not member.came and member.unit in members
-            ),
+            part, season, meeting, kind=kind, cluster=cluster, chair=chair,
+            present=(*present, *outside_guests), absent_in_writing=absent_in_writing,
             standing_body_present=standing_body, minutes=minutes,
         )  # fmt: skip
-        is_recorded = True
+        is_recorded = True  # not reached if `hold` is refused
     if members and not is_recorded:
-        with transaction.stand_in_part() as part:
+        with transaction.placeholder_part() as part:
             hold(
                 part, season, meeting, kind=kind, cluster=cluster, chair=members[0], present=members
             )
         present = [*members]
-    head = state.holder("HEAD", day, season) if state else None
-    host = desk.ledger.state(Meeting, season, meeting).host
-    parts = {member.unit: member.came for member in attendance}
-
-    def delegation(unit: str) -> UnitCame:
-        came = (parts.get(unit) or ("OTHER",)) if unit in present else ()
-        if not came:
-            return UnitCame(unit=unit, came=came, right=None)
-        missing = lacking(kind.value, unit, came, head=head, host=host, rules=desk.scope.rules)
-        return UnitCame(unit=unit, came=came, right=not missing)
-
-    with transaction.part() as part:
-        delegates = tuple(map(delegation, members))
-        detail(part, season, meeting, council_observer=observer, delegates=delegates)
+    _add_delegates(transaction, desk, season, kind, meeting, attendance, present, observer=observer)
     if items or content:
         with transaction.part() as part:
             record_content(
@@ -424,15 +443,53 @@ def _add_meeting(  # noqa: PLR0913 — each is a fact of the meeting
             )  # fmt: skip
 
 
+def _current_members(desk: Desk) -> tuple[str, ...]:
+    """Return the cluster's units on the day of the meeting."""
+    cluster = desk.scope.cluster_state
+    return cluster.roster(desk.mandate.on) if cluster else ()
+
+
+def _add_delegates(
+    transaction: CombinedCommand,
+    desk: Desk,
+    season: str,
+    kind: MeetingKind,
+    meeting: str,
+    attendance: Sequence[Attended],
+    present: Sequence[str],
+    *,
+    observer: bool,
+) -> None:
+    """Add who came for each member, and whether those are the required delegates (`right`)."""
+    cluster = desk.scope.cluster_state
+    head = cluster.holder("HEAD", desk.mandate.on, season) if cluster else None
+    host = desk.ledger.state(Meeting, season, meeting).host
+    came_by_unit = {row.unit: row.came for row in attendance}
+
+    def delegation(unit: str) -> UnitCame:
+        if unit not in present:
+            return UnitCame(unit=unit, came=(), right=None)
+        # At a stand-in meeting, a unit counts as present even if the request names nobody for it.
+        came = came_by_unit.get(unit) or ("OTHER",)
+        missing = missing_delegates(
+            kind.value, unit, came, head=head, host=host, rules=desk.scope.rules
+        )
+        return UnitCame(unit=unit, came=came, right=not missing)
+
+    with transaction.part() as part:
+        delegates = tuple(map(delegation, _current_members(desk)))
+        detail(part, season, meeting, council_observer=observer, delegates=delegates)
+
+
 def _check_attendance(desk: Desk, members: Sequence[str], attendance: Sequence[Attended]) -> None:
     """Add validation errors for non-members, duplicates, and units both present and absent."""
-    desk.faults.once((member.unit for member in attendance), field="attendance")
+    desk.faults.check_unique((member.unit for member in attendance), field="attendance")
     for index, member in enumerate(attendance):
         desk.faults.check(
             member.unit in members,
             f"{member.unit} không phải thành viên cụm, khối ngày họp; cơ quan, đơn vị khác ghi ở "
             "khách mời",
-            under=MEMBERS,
+            under=MEMBERSHIP_CLAUSE,
             path=("attendance", index, "unit"),
         )
         desk.faults.check(
@@ -444,9 +501,12 @@ def _check_attendance(desk: Desk, members: Sequence[str], attendance: Sequence[A
 
 
 def _check_seen_totals(desk: Desk, season: str, cards: Sequence[AgreedAsSeen]) -> None:
-    """Refuse cards whose total is no longer the one that the meeting saw."""
-    states = desk.states(Scorecard, [Scorecard.stream_id(season, card.unit) for card in cards])
-    totals = {card.code(2): card.sum(Layer.AGREED)[0] for card in states}
+    """Add a Conflict error for each card whose total is not the one that the meeting saw."""
+    streams = [Scorecard.stream_id(season, card.unit) for card in cards]
+    totals = {}
+    for scorecard in desk.states(Scorecard, streams):
+        total, _ = scorecard.total_and_missing(Layer.AGREED)  # None if criteria lack points
+        totals[scorecard.unit] = total
     for index, card in enumerate(cards):
         total = totals[card.unit]
         if card.seen is not None and card.seen != total:
@@ -455,6 +515,6 @@ def _check_seen_totals(desk: Desk, season: str, cards: Sequence[AgreedAsSeen]) -
                 "cuộc họp đã xem",
                 under=clause_about("score.agree"),
                 field="seen",
-                standing="" if total is None else str(total),
+                standing="" if total is None else str(total),  # the current value, for the client
             )
             desk.faults.add(conflict, "cards", index)

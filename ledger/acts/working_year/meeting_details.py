@@ -1,15 +1,26 @@
-"""Acts on the details of a meeting (kỳ họp): objections, host and guests, delegates, content."""
+"""Commands on the details of a meeting (kỳ họp): objections, host and guests, delegates, content.
+
+`@act` declares a command: `may` lists who may submit it, `about` is the topic of the clause behind
+it, and `offer` says when the pages offer it. The `Desk` is the command's context: its `decide`
+calls a function on the aggregate's state, and records the resulting events.
+"""
 
 from typing import Annotated
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import of_cluster, require_registered
-from ledger.acts.needed import NeededWhen, Reason
+from ledger.acts.lookups import check_cluster_members, require_registered
 from ledger.acts.offering import Offering
+from ledger.acts.required_fields import NeededWhen, Reason
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, MEMBER, STANDING_BODY
-from ledger.acts.working_year.meetings import MANY, MEETING, OF_MEETING, is_theirs, require_recorder
+from ledger.acts.working_year.meetings import (
+    LIST_LIMIT,
+    MEETING,
+    MEETING_PATH,
+    is_recording_role,
+    require_recorder,
+)
 from ledger.aggregates.meeting import Delegates, Meeting
 from ledger.aggregates.meeting.terms import (
     CouncilObjection,
@@ -40,7 +51,7 @@ class UnitCame(Value):
 
 @act(
     "meeting.withhold",
-    OF_MEETING + "/objections",
+    MEETING_PATH + "/objections",
     says="Chưa thống nhất, đề nghị điều chỉnh cuộc họp",
     records="meeting.concurrence-withheld",
     about="meeting.concurrence",
@@ -63,19 +74,19 @@ def withhold(
 ) -> Receipt:
     """Withhold the council's agreement to a proposed meeting, or ask for another day or content."""
     return desk.on(Meeting, season, meeting).decide(
-        lambda m: m.withhold(outcome, on_day=on_day, document=document, reason=reason)
+        lambda m: m.withhold_concurrence(outcome, on_day=on_day, document=document, reason=reason)
     )
 
 
 @act(
     "meeting.arrange",
-    OF_MEETING + "/arrangements",
+    MEETING_PATH + "/arrangements",
     says="Ghi đơn vị đăng cai, khách mời của cuộc họp",
     records="meeting.arranged",
     about="meeting.guests",
     may=(HEAD, DELEGATED, STANDING_BODY),
     stream=MEETING,
-    offer=Offering(when=lambda meeting: meeting.kind, left_to=is_theirs),
+    offer=Offering(when=lambda meeting: meeting.kind, author_test=is_recording_role),
 )
 def arrange(
     desk: Desk,
@@ -83,13 +94,13 @@ def arrange(
     meeting: MeetingCode,
     *,
     host: Annotated[HostUnit | None, NeededWhen("khi không nêu khách mời")] = None,
-    guests: Annotated[Guests, MANY] = (),
+    guests: Annotated[Guests, LIST_LIMIT] = (),
     document: Document | None = None,
 ) -> Receipt:
     """Name the member that hosts a meeting, and the bodies or units invited in addition."""
     stream = _authorised_stream(desk, season, meeting)
-    of_cluster(desk, [host] if host else [], "host")
-    desk.faults.once(guests, field="guests")
+    check_cluster_members(desk, [host] if host else [], "host")
+    desk.faults.check_unique(guests, field="guests")
     require_registered(desk, guests, "guests")
     return desk.decide(
         Meeting, stream, lambda m: m.arrange(host=host, guests=guests, document=document)
@@ -98,7 +109,7 @@ def arrange(
 
 @act(
     "meeting.detail-attendance",
-    OF_MEETING + "/delegates",
+    MEETING_PATH + "/delegates",
     says="Ghi thành phần đại biểu dự họp",
     records="meeting.attendance-detailed",
     about="meeting.attendance",
@@ -125,7 +136,7 @@ def detail(
     head = cluster.holder("HEAD", held_on, season) if cluster and held_on else None
     came = [Delegates(d.unit, d.came, d.right) for d in delegates]
     return desk.on(Meeting, season, meeting).decide(
-        lambda state: state.detail(
+        lambda state: state.record_delegates(
             came,
             head=head,
             council_observer=council_observer,
@@ -138,7 +149,7 @@ def detail(
 
 @act(
     "meeting.explain-absence",
-    OF_MEETING + "/absences",
+    MEETING_PATH + "/absences",
     says="Nêu lý do vắng họp",
     records="meeting.absence-explained",
     about="meeting.attendance",
@@ -146,7 +157,7 @@ def detail(
     stream=MEETING,
     offer=Offering(
         when=lambda meeting: meeting.absent,
-        left_to=lambda meeting, body, role, _: role != Role.MEMBER or body in meeting.absent,
+        author_test=lambda meeting, body, role, _: role != Role.MEMBER or body in meeting.absent,
     ),
 )
 def explain_absence(
@@ -172,13 +183,13 @@ def explain_absence(
 
 @act(
     "meeting.record-content",
-    OF_MEETING + "/contents",
+    MEETING_PATH + "/contents",
     says="Ghi nội dung, kết quả cuộc họp",
     records="meeting.content-recorded",
     about="cluster.quorum",
     may=(HEAD, DELEGATED, STANDING_BODY),
     stream=MEETING,
-    offer=Offering(when=lambda meeting: meeting.held_on, left_to=is_theirs),
+    offer=Offering(when=lambda meeting: meeting.held_on, author_test=is_recording_role),
 )
 def record_content(
     desk: Desk,
@@ -194,7 +205,7 @@ def record_content(
     """Record the items and the results of a meeting."""
     stream = _authorised_stream(desk, season, meeting)
     return desk.decide(
-        Meeting, stream, lambda m: m.treat(items, content=content, document=document)
+        Meeting, stream, lambda m: m.record_content(items, content=content, document=document)
     )
 
 

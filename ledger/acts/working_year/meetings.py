@@ -1,4 +1,4 @@
-"""Acts on meetings (kỳ họp): a cluster's by its Head, the council's by its standing body."""
+"""Commands on meetings (kỳ họp): a cluster's by its head, the council's by its secretariat."""
 
 from collections.abc import Sequence
 from typing import Annotated
@@ -6,10 +6,10 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, PRIVATE, Desk, act
-from ledger.acts.lookups import registered_units, require_registered, rules
-from ledger.acts.needed import NeededWhen
+from ledger.acts.lookups import check_registered_units, require_registered, rules
 from ledger.acts.offering import Offering
-from ledger.acts.organising.names import NamedMember, naming
+from ledger.acts.organising.names import NamedMember, plan_name_changes
+from ledger.acts.required_fields import NeededWhen
 from ledger.acts.rights import COUNCIL, DELEGATED, HEAD, STANDING_BODY
 from ledger.aggregates.meeting import Attendance, Meeting, MeetingKind
 from ledger.aggregates.meeting.terms import (
@@ -39,19 +39,19 @@ from ledger.rulebook.quorum import share_needed
 from ledger.rulebook.regulation import Regulation
 
 MEETING = Meeting.stream_template
-OF_MEETING = "seasons/{season}/meetings/{meeting}"
-MANY = Field(max_length=1_000)
+MEETING_PATH = "seasons/{season}/meetings/{meeting}"
+LIST_LIMIT = Field(max_length=1_000)
 """The limit of a list of codes in a request."""
 Persons = Annotated[
     tuple[NamedMember, ...],
     Called("Họ tên, chức vụ", "Chỉ ghi với phiên họp Hội đồng; lưu ở kho tên, ngoài sổ cái."),
-    MANY,
+    LIST_LIMIT,
     PRIVATE,
 ]
 _STANDING = Role.STANDING_BODY
 
 
-def _recorder(kind: MeetingKind, rules: Regulation) -> Role:
+def _recording_role(kind: MeetingKind, rules: Regulation) -> Role:
     """Return the role that records a kind of meeting.
 
     That is the head, unless it is a council session or the regulation has no review by heads.
@@ -59,14 +59,20 @@ def _recorder(kind: MeetingKind, rules: Regulation) -> Role:
     return Role.HEAD if kind is not MeetingKind.COUNCIL and rules.scoring.review else _STANDING
 
 
-def is_theirs(meeting: Meeting, _body: str, role: str, rules: Regulation) -> bool:
-    """Return whether `role` is the one to record a meeting; True if it has no kind yet."""
-    return not meeting.kind or (_recorder(meeting.kind, rules) is _STANDING) == (role == _STANDING)
+def is_recording_role(meeting: Meeting, _body: str, role: str, rules: Regulation) -> bool:
+    """Return whether `role` may be offered a meeting's commands; True if it has no kind.
+
+    The standing body records some meetings, and any other role passes for the rest.
+    """
+    if not meeting.kind:
+        return True
+    is_for_standing_body = _recording_role(meeting.kind, rules) is _STANDING
+    return is_for_standing_body == (role == _STANDING)
 
 
 @act(
     "meeting.propose",
-    OF_MEETING + "/proposals",
+    MEETING_PATH + "/proposals",
     says="Báo cáo nội dung, thời gian cuộc họp",
     records="meeting.proposed",
     about="meeting.concurrence",
@@ -74,7 +80,7 @@ def is_theirs(meeting: Meeting, _body: str, role: str, rules: Regulation) -> boo
     stream=MEETING,
     names=("cluster",),
     then=("meeting.concur",),
-    offer=Offering(before_meeting=True, left_to=is_theirs),
+    offer=Offering(before_meeting=True, author_test=is_recording_role),
 )
 def propose(
     desk: Desk,
@@ -98,7 +104,7 @@ def propose(
 
 @act(
     "meeting.concur",
-    OF_MEETING + "/concurrences",
+    MEETING_PATH + "/concurrences",
     says="Thống nhất nội dung, thời gian cuộc họp",
     records="meeting.council-concurrence-given",
     about="meeting.concurrence",
@@ -107,7 +113,7 @@ def propose(
     then=("meeting.hold",),
     offer=Offering(
         when=lambda meeting: meeting.proposed_for,
-        asked=lambda rules: rules.asks_for("meeting.concurrence"),
+        called_for=lambda rules: rules.asks_for("meeting.concurrence"),
         before_meeting=True,
     ),
 )
@@ -128,7 +134,7 @@ def concur(
 
 @act(
     "meeting.hold",
-    OF_MEETING + "/minutes",
+    MEETING_PATH + "/minutes",
     says="Ghi nhận cuộc họp đã tổ chức",
     records="meeting.held",
     about="cluster.quorum",
@@ -141,7 +147,7 @@ def concur(
         before_meeting=True,
         creates=("meeting",),
         holds_meeting=True,
-        left_to=is_theirs,
+        author_test=is_recording_role,
     ),
 )
 def hold(  # noqa: PLR0913 — each is a field of the body
@@ -151,18 +157,18 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     *,
     kind: KindOfMeeting,
     chair: Chair,
-    present: Annotated[Present, MANY, JUDGES_OTHERS],
+    present: Annotated[Present, LIST_LIMIT, JUDGES_OTHERS],
     cluster: Annotated[ClusterCode | None, NeededWhen("trừ phiên họp của Hội đồng")] = None,
     held_on: HeldOn | None = None,
     ended_on: EndedOn | None = None,
-    members: Annotated[Members, MANY, JUDGES_OTHERS] = (),
-    absent_in_writing: Annotated[AbsentInWriting, MANY] = (),
+    members: Annotated[Members, LIST_LIMIT, JUDGES_OTHERS] = (),
+    absent_in_writing: Annotated[AbsentInWriting, LIST_LIMIT] = (),
     standing_body_present: StandingBodyCame = False,
     minutes: Minutes | None = None,
     secretary: Annotated[Secretary | None, JUDGES_OTHERS] = None,
     persons: Annotated[Persons, JUDGES_OTHERS] = (),
     appointment: MembersAppointed | None = None,
-    workplaces: Annotated[Workplaces, MANY, JUDGES_OTHERS] = (),
+    workplaces: Annotated[Workplaces, LIST_LIMIT, JUDGES_OTHERS] = (),
     assumed: Annotated[
         tuple[NotInMinutes, ...],
         Called("Biên bản không ghi", "Sổ chỉ tạm lấy các mục này.", ["chair"]),
@@ -186,24 +192,15 @@ def hold(  # noqa: PLR0913 — each is a field of the body
         )
         desk.faults.check(not appointment, "chỉ ghi với phiên họp Hội đồng", field="appointment")
         if cluster_state := desk.scope.cluster_state:
-            members, relies_on = (
-                cluster_state.roster(day),
-                {cluster_state.stream: cluster_state.version},
-            )
-    strangers = [None if code in members else code for code in present]
-    quorum = clause_about("cluster.quorum")
-    for index, code in enumerate(strangers):
-        if code and any(roles_of(desk.ledger, code).bindings):
-            says = "người có mặt phải có trong danh sách thành viên"
-            desk.faults.check(code in members, says, under=quorum, path=("present", index))
-            strangers[index] = None
-    require_registered(desk, strangers, "present", under=quorum)
+            members = cluster_state.roster(day)
+            relies_on = {cluster_state.stream: cluster_state.version}
+    _check_non_members(desk, present, members)
     share = share_needed(rules(desk), council=kind is MeetingKind.COUNCIL)
     attendance = Attendance(
         members, present, chair, absent_in_writing, standing_body_present, secretary, workplaces
     )
     _check_persons(desk, kind, attendance, persons)
-    names = naming(desk, desk.scope.council or "", persons)
+    names = plan_name_changes(desk, desk.scope.council or "", persons)
     holding = Act(
         Meeting,
         Meeting.stream_id(season, meeting),
@@ -224,6 +221,19 @@ def hold(  # noqa: PLR0913 — each is a field of the body
     )
 
 
+def _check_non_members(desk: Desk, present: Sequence[str], members: Sequence[str]) -> None:
+    """Add an error for each attendee who is neither a member nor a registered organisation."""
+    strangers = [None if code in members else code for code in present]
+    quorum = clause_about("cluster.quorum")
+    for index, code in enumerate(strangers):
+        is_person = code and any(roles_of(desk.ledger, code).bindings)
+        if is_person:
+            says = "người có mặt phải có trong danh sách thành viên"
+            desk.faults.check(code in members, says, under=quorum, path=("present", index))
+            strangers[index] = None
+    require_registered(desk, strangers, "present", under=quorum)
+
+
 def _check_persons(
     desk: Desk, kind: MeetingKind, attendance: Attendance, persons: Sequence[NamedMember]
 ) -> None:
@@ -237,7 +247,7 @@ def _check_persons(
         desk.faults.check(not secretary, "chỉ ghi với phiên họp Hội đồng", field="secretary")
         desk.faults.check(not places, "chỉ ghi với phiên họp Hội đồng", field="workplaces")
         return
-    registered_units(desk, [entry.unit for entry in places], "workplaces")
+    check_registered_units(desk, [entry.unit for entry in places], "workplaces")
     for index, place in enumerate(places):
         says = f"{place.member} không là thành viên"
         desk.faults.check(place.member in members, says, path=("workplaces", index))
@@ -250,7 +260,7 @@ def _check_persons(
 
 
 def require_recorder(desk: Desk, kind: MeetingKind) -> None:
-    """Raise NotAllowed if the author may not act on this kind of meeting."""
-    role = _recorder(kind, desk.scope.rules)
+    """Raise NotAllowed unless the author is the standing body exactly if it records `kind`."""
+    role = _recording_role(kind, desk.scope.rules)
     if (role is _STANDING) != (desk.mandate.by.role is _STANDING):
         raise NotAllowed(f"{kind.viet} do {role.viet} báo cáo, ghi nhận", under=kind.clause)

@@ -8,11 +8,11 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import JUDGES_OTHERS, Desk, act
-from ledger.acts.lookups import meeting_named, of_cluster
-from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.lookups import check_cluster_members, meeting_named
 from ledger.acts.offering import AT_ANY_MEETING, Offering
+from ledger.acts.required_fields import NeededWhen, Paper
 from ledger.acts.rights import DELEGATED, HEAD, MEMBER
-from ledger.acts.working_year.meetings import MANY
+from ledger.acts.working_year.meetings import LIST_LIMIT
 from ledger.aggregates.year import ClusterSession, ClusterYear, PaperDraft
 from ledger.aggregates.year.terms import (
     AdoptedOn,
@@ -34,14 +34,14 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import viet_day
 
 YEAR = ClusterYear.stream_template
-OF_YEAR = "seasons/{season}/clusters/{cluster}/year"
-Units = Annotated[tuple[UnitCode, ...], MANY]
+YEAR_PATH = "seasons/{season}/clusters/{cluster}/year"
+Units = Annotated[tuple[UnitCode, ...], LIST_LIMIT]
 SomeUnits = Annotated[tuple[UnitCode, ...], Field(min_length=1, max_length=1_000)]
 
 
 @act(
     "year.adopt-document",
-    OF_YEAR + "/documents",
+    YEAR_PATH + "/documents",
     says="Thông qua quy chế, chương trình, kế hoạch; ký giao ước thi đua",
     records="year.document-adopted",
     about="year.programme",
@@ -58,7 +58,7 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
     document: Paper = None,
     adopted_on: AdoptedOn | None = None,
     meeting: Annotated[MeetingCode | None, JUDGES_OTHERS] = None,
-    signers: Annotated[Signers, MANY, NeededWhen("khi ghi giao ước thi đua")] = (),
+    signers: Annotated[Signers, LIST_LIMIT, NeededWhen("khi ghi giao ước thi đua")] = (),
     replaces: Annotated[
         ReplacedPaperAt | None,
         NeededWhen("khi cụm, khối đã có quy chế: ghi sự kiện được thay"),
@@ -100,7 +100,7 @@ def adopt(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "year.register-model",
-    OF_YEAR + "/models",
+    YEAR_PATH + "/models",
     says="Đăng ký mô hình, chuyên đề thi đua",
     records="year.model-registered",
     about="model.register",
@@ -139,7 +139,7 @@ def register(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "year.introduce-model",
-    OF_YEAR + "/introductions",
+    YEAR_PATH + "/introductions",
     says="Giới thiệu mô hình, điển hình tiên tiến, cách làm mới",
     records="year.model-introduced",
     about="model.introduce",
@@ -160,12 +160,12 @@ def introduce(  # noqa: PLR0913 — each is a field of the body
     content: Content | None = None,
 ) -> Receipt:
     """Introduce a model of the unit itself or of another member."""
-    of_cluster(desk, [unit] if unit else [], "unit")
+    check_cluster_members(desk, [unit] if unit else [], "unit")
     meeting_state = meeting_named(desk, season, meeting)
     return desk.on(ClusterYear, season, cluster).decide(
         lambda year: year.introduce(
             title,
-            by_unit=acting(desk),
+            by_unit=acting_unit(desk),
             unit=unit,
             model=model,
             meeting=meeting_state.stream if meeting_state else None,
@@ -178,7 +178,7 @@ def introduce(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "year.spread-model",
-    OF_YEAR + "/spreads",
+    YEAR_PATH + "/spreads",
     says="Nhân rộng mô hình, điển hình tiên tiến",
     records="year.model-spread",
     about="model.spread",
@@ -196,7 +196,7 @@ def spread(
     content: Content | None = None,
 ) -> Receipt:
     """Record that members adopted a model that was registered or introduced."""
-    of_cluster(desk, units, "units")
+    check_cluster_members(desk, units, "units")
     return desk.on(ClusterYear, season, cluster).decide(
         lambda y: y.spread(model, units, document=document, content=content)
     )
@@ -204,7 +204,7 @@ def spread(
 
 @act(
     "year.give-opinion",
-    OF_YEAR + "/opinions",
+    YEAR_PATH + "/opinions",
     says="Góp ý xây dựng quy chế, chương trình, tiêu chí",
     records="year.opinion-given",
     about="year.opinion",
@@ -226,6 +226,6 @@ def give_opinion(
     )
 
 
-def acting(desk: Desk) -> str:
+def acting_unit(desk: Desk) -> str:
     """Return the unit for which the author acts; by delegation, a Deputy acts for the Head."""
     return desk.mandate.on_behalf_of or desk.mandate.by.body

@@ -1,4 +1,9 @@
-"""Further acts in a cluster's working year: reports, appraisals, activities, reminders."""
+"""Commands of a cluster's working year: reports, appraisals, activities and reminders.
+
+A cluster is a group of competing units, led by its Head; `DELEGATED` is its Deputy acting under a
+delegation. The standing body is the council's secretariat. `desk` is a command's context, and
+`desk.mandate` has its author (`by`) and effective date (`on`).
+"""
 
 from collections.abc import Sequence
 from typing import Annotated
@@ -6,15 +11,21 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.lookups import held_meeting, of_cluster, require_registered, roster, scoring_kind
-from ledger.acts.needed import NeededWhen, Paper
+from ledger.acts.lookups import (
+    check_cluster_members,
+    held_meeting,
+    require_registered,
+    roster,
+    scoring_kind,
+)
 from ledger.acts.offering import AGREEING, AT_PREPARATORY, HEADS, Offering
+from ledger.acts.required_fields import NeededWhen, Paper
 from ledger.acts.rights import DELEGATED, HEAD, MEMBER, STANDING_BODY
-from ledger.acts.working_year.meetings import MANY
-from ledger.acts.working_year.year import OF_YEAR, YEAR, SomeUnits, Units, acting
+from ledger.acts.working_year.meetings import LIST_LIMIT
+from ledger.acts.working_year.year import YEAR, YEAR_PATH, SomeUnits, Units, acting_unit
 from ledger.aggregates.meeting import Meeting, MeetingKind
 from ledger.aggregates.scorecard import Scorecard, ScoresAgreed
-from ledger.aggregates.year import FOLLOWING, URGING, ClusterYear, DutyId
+from ledger.aggregates.year import FOLLOW_UP_CLAUSE, REMINDER_CLAUSE, ClusterYear, DutyId
 from ledger.aggregates.year.terms import (
     ActivityOn,
     AppraisingBodies,
@@ -32,14 +43,14 @@ from ledger.kernel.refusals import Faults
 from ledger.kernel.terms import ClusterCode, Content, Document, MeetingCode, SeasonCode, SentOn
 from ledger.kernel.values import DocumentRef, PastDay, Value
 from ledger.questions.organising.directory import standing_bodies
-from ledger.questions.working_year.dossier import Upto, dossier
+from ledger.questions.working_year.dossier import JournalUpToCut, dossier
 from ledger.questions.working_year.duties import duties as duties_of
-from ledger.questions.working_year.duties import must_be_named
+from ledger.questions.working_year.duties import require_known_duty
 
 
 @act(
     "year.report",
-    OF_YEAR + "/reports",
+    YEAR_PATH + "/reports",
     says="Báo cáo định kỳ kết quả thi đua của cụm, khối",
     records="year.report-submitted",
     about="year.report",
@@ -60,10 +71,10 @@ def report(
     return desk.on(ClusterYear, season, cluster).decide(
         lambda year: year.report(
             period,
-            unit=acting(desk),
+            unit=acting_unit(desk),
             of_cluster=True,
             sent_on=sent_on or desk.mandate.on,
-            through=_channel(desk),
+            through=_receiving_body(desk),
             document=document,
             content=content,
         )
@@ -72,7 +83,7 @@ def report(
 
 @act(
     "year.report-unit",
-    OF_YEAR + "/unit-reports",
+    YEAR_PATH + "/unit-reports",
     says="Báo cáo định kỳ của đơn vị thành viên",
     records="year.report-submitted",
     about="year.opinion",
@@ -104,7 +115,7 @@ def report_unit(
 
 @act(
     "year.appraise",
-    OF_YEAR + "/appraisals",
+    YEAR_PATH + "/appraisals",
     says="Thẩm định thành tích các thành viên",
     records="year.achievements-appraised",
     about="award.nominate",
@@ -117,12 +128,12 @@ def appraise(
     cluster: ClusterCode,
     *,
     units: SomeUnits,
-    bodies: Annotated[AppraisingBodies, MANY] = (),
+    bodies: Annotated[AppraisingBodies, LIST_LIMIT] = (),
     document: Paper = None,
     content: Content | None = None,
 ) -> Receipt:
     """Record that the Head, the council and other bodies appraised members' achievements."""
-    of_cluster(desk, units, "units")
+    check_cluster_members(desk, units, "units")
     require_registered(desk, bodies, "bodies")
     return desk.on(ClusterYear, season, cluster).decide(
         lambda year: year.appraise(
@@ -137,7 +148,7 @@ def appraise(
 
 @act(
     "year.report-agreed-scores",
-    OF_YEAR + "/agreed-score-reports",
+    YEAR_PATH + "/agreed-score-reports",
     says="Báo cáo Thường trực Hội đồng kết quả chấm điểm đã thống nhất",
     records="year.agreed-scores-reported",
     about="meeting.concurrence",
@@ -145,7 +156,7 @@ def appraise(
     stream=YEAR,
     offer=Offering(
         needs=(HEADS, AGREEING),
-        asked=lambda rules: rules.asks_for("score.report"),
+        called_for=lambda rules: rules.asks_for("score.report"),
         meetings=AT_PREPARATORY,
     ),
 )
@@ -168,7 +179,7 @@ def report_agreed(
             meeting_state.stream,
             units,
             sent_on=sent_on or desk.mandate.on,
-            through=_channel(desk),
+            through=_receiving_body(desk),
             document=document,
         ),
         relies_on={meeting_state.stream: meeting_state.version},
@@ -177,7 +188,7 @@ def report_agreed(
 
 @act(
     "year.hold-activity",
-    OF_YEAR + "/activities",
+    YEAR_PATH + "/activities",
     says="Ghi nhận hoạt động khác của cụm, khối",
     records="year.activity-held",
     about="meeting.thematic",
@@ -190,16 +201,16 @@ def hold_activity(  # noqa: PLR0913 — each is a field of the body
     cluster: ClusterCode,
     *,
     title: Title,
-    took_part: Annotated[TookPart, MANY, NeededWhen("khi không nêu đơn vị vắng")] = (),
-    stayed_away: Annotated[StayedAway, MANY] = (),
+    took_part: Annotated[TookPart, LIST_LIMIT, NeededWhen("khi không nêu đơn vị vắng")] = (),
+    stayed_away: Annotated[StayedAway, LIST_LIMIT] = (),
     held_on: ActivityOn | None = None,
     direction: Direction | None = None,
     document: Document | None = None,
     content: Content | None = None,
 ) -> Receipt:
     """Record an activity other than a conference, and which members took part in it."""
-    of_cluster(desk, took_part, "took_part")
-    of_cluster(desk, stayed_away, "stayed_away")
+    check_cluster_members(desk, took_part, "took_part")
+    check_cluster_members(desk, stayed_away, "stayed_away")
     return desk.on(ClusterYear, season, cluster).decide(
         lambda year: year.hold_activity(
             title,
@@ -215,7 +226,7 @@ def hold_activity(  # noqa: PLR0913 — each is a field of the body
 
 @act(
     "year.urge",
-    OF_YEAR + "/urgings",
+    YEAR_PATH + "/urgings",
     says="Bộ phận giúp việc đôn đốc đơn vị thành viên",
     records="year.reminder-sent",
     about="year.follow-up",
@@ -235,14 +246,14 @@ def urge(
     content: Content | None = None,
 ) -> Receipt:
     """Remind members of a duty, as the Head's helper section."""
-    of_cluster(desk, units, "units")
+    check_cluster_members(desk, units, "units")
     owed_duty = OwedDuty(duty=duty, units=units)
     return _remind(desk, season, cluster, [owed_duty], sent_on, document, content)
 
 
 @act(
     "year.remind",
-    OF_YEAR + "/reminders",
+    YEAR_PATH + "/reminders",
     says="Thường trực Hội đồng đôn đốc cụm, khối hoặc đơn vị",
     records="year.reminder-sent",
     about="year.remind",
@@ -261,7 +272,7 @@ def remind(
     content: Content | None = None,
 ) -> Receipt:
     """Remind units of a duty, or the whole cluster through its Head, as the standing body."""
-    of_cluster(desk, units, "units")
+    check_cluster_members(desk, units, "units")
     owed_duty = OwedDuty(duty=duty, units=units)
     return _remind(desk, season, cluster, [owed_duty], sent_on, document, content)
 
@@ -275,7 +286,7 @@ class OwedDuty(Value):
 
 @act(
     "year.remind-all",
-    OF_YEAR + "/reminder-letters",
+    YEAR_PATH + "/reminder-letters",
     says="Đôn đốc nhiều việc của cụm, khối bằng một thư",
     about="year.remind",
     may=(STANDING_BODY,),
@@ -296,9 +307,9 @@ def remind_all(
     content: Content | None = None,
 ) -> Receipt:
     """Remind a cluster of several duties by one letter, as the standing body."""
-    desk.faults.once((entry.duty for entry in duties), field="duties")
+    desk.faults.check_unique((entry.duty for entry in duties), field="duties")
     units = [(n, unit) for n, entry in enumerate(duties) for unit in entry.units]
-    of_cluster(desk, [unit for _, unit in units], "duties", [n for n, _ in units])
+    check_cluster_members(desk, [unit for _, unit in units], "duties", [n for n, _ in units])
     return _remind(desk, season, cluster, duties, sent_on, document, content, list_field="duties")
 
 
@@ -318,20 +329,26 @@ def _remind(
     `list_field` is the field that lists the duties; empty if the act is about one.
     """
     cluster_state, on = desk.scope.cluster_state, desk.mandate.on
+    # Unless the standing body sends it, the reminder comes from the Head's support staff.
     by_helper = desk.mandate.by.role is not Role.STANDING_BODY
     now, _ = desk.ledger.cut(None)
-    snapshot = Upto(desk.ledger.journal, now)
+    snapshot = JournalUpToCut(desk.ledger.journal, now)
     calendar_duties = duties_of(
         dossier(snapshot, season, cluster, on, regulations=desk.ledger.regulations)
     )
     places = [(list_field, n) if list_field else () for n in range(len(owed_duties))]
     for entry, place in zip(owed_duties, places, strict=True):
         with desk.faults.at(*place):
-            must_be_named(entry.duty, calendar_duties, under=FOLLOWING if by_helper else URGING)
+            require_known_duty(
+                entry.duty,
+                calendar_duties,
+                under=FOLLOW_UP_CLAUSE if by_helper else REMINDER_CLAUSE,
+            )
     head = cluster_state.holder("HEAD", on, season) if cluster_state else None
 
     def decision(year: ClusterYear) -> Sequence[Event]:
-        faults, reminders = Faults(), []
+        faults = Faults()
+        reminders = []
         for entry, place in zip(owed_duties, places, strict=True):
             with faults.at(*place):
                 reminders.append(
@@ -355,7 +372,7 @@ def _remind(
     )
 
 
-def _channel(desk: Desk) -> str | None:
+def _receiving_body(desk: Desk) -> str | None:
     """Return the standing body through which the council receives reports (R-30)."""
     return standing_bodies(desk.ledger, desk.mandate.on).get(desk.scope.council or "")
 

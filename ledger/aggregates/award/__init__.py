@@ -11,7 +11,7 @@ from ledger.aggregates.award.events import (
     NominationEnded,
     Verdict,
 )
-from ledger.aggregates.award.procedure import Procedure, Received, Votes
+from ledger.aggregates.award.procedure import DossierCheck, Procedure, Votes
 from ledger.aggregates.award.procedure_events import (
     AwardBallotRecorded,
     FileFoundIncomplete,
@@ -35,6 +35,7 @@ __all__ = [
     "AwardProposed",
     "AwardReviewClosed",
     "AwardReviewFlagged",
+    "DossierCheck",
     "FileFoundIncomplete",
     "FileReceived",
     "FileReturned",
@@ -44,7 +45,6 @@ __all__ = [
     "NominationPublished",
     "Procedure",
     "ProposalReturned",
-    "Received",
     "ReviewCause",
     "StandardFound",
     "StandardsFound",

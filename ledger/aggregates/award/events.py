@@ -2,7 +2,21 @@
 
 A cluster nominates a unit, the council or the district proposes it, and an authority decides.
 Points can change afterwards, so each of these events stores what the rules concluded at the time.
-The commands, and the order in which the events can happen, are in `ledger.aggregates.award`.
+The commands, and the order in which the events can happen, are in `award.py`.
+
+A `level` is an award's code. `words` describes an event to users, in Vietnamese, with the award and
+organisation names that it stores (`display_names`). `Called` is a field's Vietnamese label.
+
+Class variables describe each event to generic code, such as that for corrections:
+
+- `identity`: the fields that name its subject.
+- `sets`: the values that a later event can overwrite; `of` says whose, and `to` the new value.
+- `follows`: the events that must come first.
+- `rests_on`: the events that it depends on. Voiding one of its `steps`, or its meeting, voids it
+  too; voiding an event that it only `mentions` does not.
+- `as_known`: the fields that record what was known at the time.
+- `settles`: changing its basis later counts as overriding it.
+- `nature`: a DECISION is untouched when other events are corrected; DERIVED ones are automatic.
 """
 
 from typing import Annotated, Literal
@@ -12,12 +26,12 @@ from ledger.aggregates.award.terms import (
     GROUNDS,
     STEPS,
     AgainstRules,
-    AmendedAfter,
+    AmendingComplaint,
     AwardOutcome,
     CancelledFor,
+    CauseOfReview,
     DecidedBy,
     Level,
-    MovedWhat,
     OpenStep,
     ProposedBy,
 )
@@ -36,7 +50,16 @@ from ledger.kernel.terms import (
     MeetingNamed,
 )
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, Points, Position, Text, Value, as_per, viet
+from ledger.kernel.values import (
+    Code,
+    Points,
+    Position,
+    Text,
+    Value,
+    citation_suffix,
+    meeting_suffix,
+    viet,
+)
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, Headline
 from ledger.rulebook.regulation import AwardLevel, NominatedLevel
 
@@ -63,16 +86,22 @@ class Verdict(Value):
     regulation: Annotated[Text | None, Called("Quy định")] = None
 
     def words(self, wording: Wording = SHIPPED_WORDING, may: str = "được xét") -> str:
-        """Describe the verdict in plain Vietnamese.
+        """Describe the verdict: «<total> points, <headline>, may be considered for <award>».
 
         `wording` supplies the names of the awards. `may` is the phrase that introduces the award.
         """
-        award = f", {may} {wording.award(self.award)}" if self.award else ""
-        headline = (HEADLINES if wording is SHIPPED_WORDING else ANY_HEADLINES)[self.headline]
-        if self.headline == "ELIGIBLE" and self.award and wording.above(self.requested, self.award):
-            headline = f"chưa đủ điều kiện xét {wording.award(self.requested)}"
-            award = f", chỉ được xét {wording.award(self.award)}"
-        return f"{viet(self.points)} điểm, {headline}{award}"
+        # The built-in headlines say «downgraded one level»; other regulations may drop several.
+        headlines = HEADLINES if wording is SHIPPED_WORDING else ANY_HEADLINES
+        headline = headlines[self.headline]
+        award_phrase = ""
+        if self.award:
+            award_name = wording.award(self.award)
+            award_phrase = f", {may} {award_name}"
+            if self.headline == "ELIGIBLE" and wording.outranks(self.requested, self.award):
+                # A plain «eligible» would mislead: «not eligible for <requested>, only <award>».
+                headline = f"chưa đủ điều kiện xét {wording.award(self.requested)}"
+                award_phrase = f", chỉ được xét {award_name}"
+        return f"{viet(self.points)} điểm, {headline}{award_phrase}"
 
     def differs(self, other: Verdict) -> bool:
         """Return whether the two verdicts differ in headline, award or total points."""
@@ -89,25 +118,31 @@ class Verdict(Value):
         return self.requested, self.award, self.merit
 
 
-def only_lowered(level: Level, verdict: Verdict, wording: Wording = SHIPPED_WORDING) -> bool:
+def is_merely_downgraded(
+    level: Level, verdict: Verdict, wording: Wording = SHIPPED_WORDING
+) -> bool:
     """Return whether a unit merits the award `level` but was downgraded for a shortcoming.
 
     Such a unit may still be nominated: «Hạ một mức khen thưởng» (B.III.1.2-3) only lowers the
     award.
     """
-    return verdict.headline == "DOWNGRADED" and not wording.above(level, verdict.merit)
+    return verdict.headline == "DOWNGRADED" and not wording.outranks(level, verdict.merit)
 
 
-def _verdict_suffix(act: AwardNominated | AwardProposed | AwardDecided) -> str:
-    """Return the suffix for an event's description: the verdict, and any conflict with it."""
-    verdict = act.verdict
-    against = ", TRÁI với kết quả xét theo quy định" if act.against_rules else ""
-    if verdict.headline == "PENDING" and not act.said.above(act.level, verdict.merit):
-        against = ", còn thiếu thông tin nên chưa kết luận được"
-    return f" (xét theo quy định: {verdict.words(act.said)}{against})"
+def _verdict_suffix(event: AwardNominated | AwardProposed | AwardDecided) -> str:
+    """Return the end of an event's description: «(by the rules: <verdict>, <any warning>)»."""
+    verdict, names = event.verdict, event.display_names
+    if verdict.headline == "PENDING" and not names.outranks(event.level, verdict.merit):
+        # The known data leaves the award possible: «information is missing, so no conclusion yet».
+        warning = ", còn thiếu thông tin nên chưa kết luận được"
+    elif event.against_rules:
+        warning = ", TRÁI với kết quả xét theo quy định"  # «CONTRARY to the result by the rules»
+    else:
+        warning = ""
+    return f" (xét theo quy định: {verdict.words(names)}{warning})"
 
 
-VerdictThen = Annotated[Verdict, Called("Kết quả xét điều kiện")]
+VerdictAtTheTime = Annotated[Verdict, Called("Kết quả xét điều kiện")]
 
 
 class AwardNominated(
@@ -123,12 +158,13 @@ class AwardNominated(
     settles = True
     identity = ("level",)
     sets = (Sets("nomination", of="own_title", to="level"),)
+    # `same=()`: no fields have to match, so this is the previous nomination for any award.
     rests_on = (AT_ITS_MEETING, mentions("award.nominated", same=()))
     as_known = ("verdict", "contradicts", "wording", "by_meeting", "after_meeting")
 
     level: NominatedLevel
     meeting: MeetingNamed | None = None
-    verdict: VerdictThen
+    verdict: VerdictAtTheTime
     contradicts: AgainstRules
     document: Document | None = None
     conflict: Conflicted = None
@@ -150,21 +186,23 @@ class AwardNominated(
 
         `contradicts` is not enough: older events also set it if the unit was merely downgraded.
         """
-        return self.contradicts and not only_lowered(self.level, self.verdict, self.said)
+        return self.contradicts and not is_merely_downgraded(
+            self.level, self.verdict, self.display_names
+        )
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
+        """Describe the event: «The cluster nominated <award> at <meeting>», and the verdict."""
+        # «(the cluster's head nominated its own unit)»
         conflict_note = " (đơn vị cụm trưởng, khối trưởng tự suy tôn)" if self.conflict else ""
-        meeting = None if self.after_meeting else self.meeting
-        at_meeting = f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""
+        at_meeting = meeting_suffix(None if self.after_meeting else self.meeting)
         return (
-            f"Cụm, khối suy tôn {self.said.award(self.level)}{at_meeting}"
+            f"Cụm, khối suy tôn {self.display_names.award(self.level)}{at_meeting}"
             f"{_verdict_suffix(self)}{conflict_note}"
         )
 
-    def happens_under(self) -> str | None:
+    def governing_clause(self) -> str | None:
         """Return the clause that covers the year-end meeting, or nominating if none was held."""
-        return super().happens_under() if self.meeting else clause_about("award.nominate")
+        return super().governing_clause() if self.meeting else clause_about("award.nominate")
 
 
 class NominationEnded(
@@ -184,8 +222,8 @@ class NominationEnded(
     document: Document
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        award = self.said.award(self.level)
+        """Describe the event: «The council decided to end the nomination for <award>»."""
+        award = self.display_names.award(self.level)
         return f"Hội đồng quyết định thôi suy tôn {award}, theo {self.document.printed}"
 
 
@@ -199,7 +237,7 @@ class AwardProposed(
     """
 
     identity = ("level", "proposed_by")
-    sets = (Sets("proposal", of="level proposed_by", by_paper=False),)
+    sets = (Sets("proposal", of="level proposed_by", is_dated_by_document=False),)
     rests_on = (*steps("award.proposal-returned"),)
     as_known = ("verdict", "contradicts", "wording")
 
@@ -207,7 +245,7 @@ class AwardProposed(
     proposed_by: ProposedBy
     nominated: Annotated[Level | None, Called("Cụm, khối suy tôn")] = None
     document: Document
-    verdict: VerdictThen
+    verdict: VerdictAtTheTime
     contradicts: AgainstRules
     reason: StatedText = None
     submitted_by: Annotated[Code | None, Called("Cơ quan trình")] = None
@@ -218,15 +256,15 @@ class AwardProposed(
         return self.contradicts
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
+        """Describe the event: «<proposer> proposed <award> (<nomination, or none yet>)»."""
         nomination = (
-            f"cụm, khối suy tôn {self.said.award(self.nominated)}"
+            f"cụm, khối suy tôn {self.display_names.award(self.nominated)}"
             if self.nominated
             else "chưa suy tôn"
         )
-        proposer = self.submitted_by or self.said.body(self.proposed_by)
+        proposer = self.submitted_by or self.display_names.body(self.proposed_by)
         return (
-            f"{proposer} đề nghị {self.said.award(self.level)} ({nomination}), "
+            f"{proposer} đề nghị {self.display_names.award(self.level)} ({nomination}), "
             f"theo {self.document.printed}{_verdict_suffix(self)}"
         )
 
@@ -247,7 +285,7 @@ class AwardDecided(
     authority: DecidedBy
     proposed: Annotated[Level | None, Called("Mức đề nghị")] = None
     document: Document
-    verdict: VerdictThen
+    verdict: VerdictAtTheTime
     contradicts: AgainstRules
     reason: StatedText = None
 
@@ -257,11 +295,11 @@ class AwardDecided(
         return self.contradicts
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
+        """Describe the event: «<authority> decided to grant, refuse or postpone <award>»."""
         verb = {"GRANTED": "tặng", "REFUSED": "không tặng", "DEFERRED": "chưa xét tặng"}
-        authority = self.said.body(self.authority)
+        authority = self.display_names.body(self.authority)
         return (
-            f"{authority} quyết định {verb[self.outcome]} {self.said.award(self.level)}, "
+            f"{authority} quyết định {verb[self.outcome]} {self.display_names.award(self.level)}, "
             f"theo {self.document.printed}{_verdict_suffix(self)}"
         )
 
@@ -279,38 +317,39 @@ class AwardReviewFlagged(
     """
 
     identity = ("level", "because_of")
-    sets = (Sets("review", of="level", by_paper=False),)
+    sets = (Sets("review", of="level", is_dated_by_document=False),)
     rests_on = ()
     nature = "DERIVED"
 
     level: AwardLevel
     decided: DecidedAt
     because_of: BecauseOf
-    cause: MovedWhat
+    cause: CauseOfReview
     before: Annotated[Verdict, Called("Từ")]
     after: Annotated[Verdict, Called("Thành")]
     contradicts: AgainstRules
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        if not self.after.differs(self.before):
-            award = self.said.award(self.level)
-            return f"Xem lại {award} vì {self.why()}. Kết quả xét nay đúng như khi tặng"
+        """Describe the event, as a return to the grant's verdict or as a departure from it."""
+        award = self.display_names.award(self.level)
+        is_as_granted = not self.after.differs(self.before)
+        if is_as_granted:  # «Review <award> because …. The result is now as it was at the grant»
+            return f"Xem lại {award} vì {self.describe_change()}. Kết quả xét nay đúng như khi tặng"
+        # «Flagged <award> (granted in event <n>) because …. The decision remains in force»
         return (
-            f"Đánh dấu xem xét lại {self.said.award(self.level)} (tặng tại sự "
-            f"kiện số {self.decided}) vì "
-            f"{self.why()}. Quyết định khen thưởng vẫn có hiệu lực"
+            f"Đánh dấu xem xét lại {award} (tặng tại sự kiện số {self.decided}) vì "
+            f"{self.describe_change()}. Quyết định khen thưởng vẫn có hiệu lực"
         )
 
-    def why(self) -> str:
-        """Explain in Vietnamese what changed, quoting the eligibility verdicts before and after.
+    def describe_change(self) -> str:
+        """Explain what changed: «<cause> in event <n>: at the decision <verdict>; now <verdict>».
 
-        The new verdict is worded conditionally, because eligibility does not secure an award slot.
+        The new verdict says «if there is a slot», because eligibility does not secure one.
         """
-        now = self.after.words(self.said, "nếu có suất thì xét")
+        now = self.after.words(self.display_names, may="nếu có suất thì xét")
         return (
             f"{CAUSES[self.cause]} tại sự kiện số {self.because_of}: khi quyết định "
-            f"{self.before.words(self.said)}; nay {now}"
+            f"{self.before.words(self.display_names)}; nay {now}"
         )
 
 
@@ -329,21 +368,24 @@ class AwardReviewClosed(
 
     follows = (AwardDecided,)
     identity = ("level", "complaint")
-    sets = (Sets("review", of="level", by_paper=False),)
+    sets = (Sets("review", of="level", is_dated_by_document=False),)
     rests_on = (*steps(AwardDecided, AwardReviewFlagged),)
 
     level: AwardLevel
-    complaint: AmendedAfter | None = None
+    complaint: AmendingComplaint | None = None
     step: Annotated[OpenStep | None, Called("Việc được giữ nguyên")] = None
     document: Document | None = None
     reason: StatedText = None
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        paper = as_per(self.document)
-        after = f" sau khiếu nại số {self.complaint}" if self.complaint else ""
-        step = f"việc {STEPS[self.step]} " if self.step else ""
-        return f"Đã xem xét lại{after} và giữ nguyên {step}{self.said.award(self.level)}{paper}"
+        """Describe the event: «Reviewed [after complaint <n>] and upheld [<step> for] <award>»."""
+        citation = citation_suffix(self.document)
+        after_complaint = f" sau khiếu nại số {self.complaint}" if self.complaint else ""
+        upheld_step = f"việc {STEPS[self.step]} " if self.step else ""
+        return (
+            f"Đã xem xét lại{after_complaint} và giữ nguyên {upheld_step}"
+            f"{self.display_names.award(self.level)}{citation}"
+        )
 
 
 class AwardCancelled(
@@ -367,10 +409,10 @@ class AwardCancelled(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        authority = self.said.body(self.authority)
+        """Describe the event: «<authority> cancelled the grant of <award> because of <ground>»."""
+        authority = self.display_names.body(self.authority)
         return (
-            f"{authority} hủy quyết định tặng {self.said.award(self.level)} (sự "
+            f"{authority} hủy quyết định tặng {self.display_names.award(self.level)} (sự "
             f"kiện số {self.decided}) do "
             f"{GROUNDS[self.ground]}, theo {self.document.printed}"
         )

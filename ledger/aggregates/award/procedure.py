@@ -25,15 +25,15 @@ from ledger.aggregates.award.terms import Level, Voters
 from ledger.aggregates.award.wording import Wording
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.refusals import Faults, Refused, WrongStage, resting_on
+from ledger.kernel.refusals import Faults, Refused, WrongStage, require_document_and_reason
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.ballots import is_unregulated, votes_needed
-from ledger.rulebook.binding import in_order
+from ledger.rulebook.binding import require_days_in_order
 from ledger.rulebook.regulation import Regulation
 
-STANDARD = clause_about("award.standards")
-DOSSIER = clause_about("award.file")
+STANDARDS_CLAUSE = clause_about("award.standards")
+DOSSIER_CLAUSE = clause_about("award.file")
 
 FileState = Literal["COMPLETE", "INCOMPLETE", "RETURNED"]
 FILE_STATES: dict[str, str] = {
@@ -62,12 +62,12 @@ class Votes(NamedTuple):
 
         Raises Refused if there are no members, more voters than members, or more votes than voters.
         """
-        faults = Faults(STANDARD)
+        faults = Faults(STANDARDS_CLAUSE)
         in_writing = self.in_writing or 0
         present = max(self.members - in_writing, 0) if self.present is None else self.present
         voters = present + in_writing
         faults.check(
-            1 <= self.members >= voters,
+            self.members >= 1 and self.members >= voters,
             f"{present} có mặt và {in_writing} gửi ý kiến bằng văn bản không hợp với "
             f"tổng số {self.members} thành viên",
             field="members",
@@ -79,7 +79,7 @@ class Votes(NamedTuple):
         faults.refuse()
 
 
-class Received(NamedTuple):
+class DossierCheck(NamedTuple):
     """The result of checking a received dossier against the annual guidance.
 
     `missing` lists the required items that it lacks. `guidance` is the guidance's journal position.
@@ -91,7 +91,7 @@ class Received(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class File:
+class AwardFile:
     """The state of an award dossier. `on` is the date of receipt, `position` its latest event."""
 
     state: FileState
@@ -104,7 +104,7 @@ class File:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Steps:
+class ProcedureSteps:
     """The latest result of each stage of the procedure, for one award level.
 
     Attributes:
@@ -117,18 +117,18 @@ class Steps:
     ballots: Mapping[Voters, tuple[bool, int]] = field(default_factory=dict)
     published: tuple[date, date, int] | None = None
     standards: tuple[bool, int] | None = None
-    file: File | None = None
+    file: AwardFile | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Procedure:
     """The progress of one unit's award procedure, for each award level."""
 
-    levels: Mapping[Level, Steps] = field(default_factory=dict)
+    levels: Mapping[Level, ProcedureSteps] = field(default_factory=dict)
 
-    def of(self, level: Level) -> Steps:
+    def steps_for(self, level: Level) -> ProcedureSteps:
         """Return the stages recorded for an award level, which are empty if there are none."""
-        return self.levels.get(level, Steps())
+        return self.levels.get(level, ProcedureSteps())
 
     def record_ballot(
         self,
@@ -146,17 +146,17 @@ class Procedure:
         A later ballot of the same voters replaces it. `short_of` is the quorum, as a fraction, if
         it was missed. Raises Refused if the count is impossible or the minutes are not cited.
         """
-        faults = Faults(STANDARD)
+        faults = Faults(STANDARDS_CLAUSE)
         with faults.at():
             votes.check()
-        minutes = faults.basis(
+        minutes = faults.require_justification(
             document, "kết quả bỏ phiếu phải dẫn biên bản kiểm phiếu", field="document"
         )
         faults.refuse()
         required_votes = votes_needed(level, votes.members, rules, of_cluster=voters == "CLUSTER")
         return AwardBallotRecorded(
             level=level,
-            wording=Wording.of(rules).stored(level),
+            wording=Wording.of(rules).subset_to_store(level),
             voters=voters,
             **votes._asdict(),
             needed=required_votes,
@@ -181,14 +181,14 @@ class Procedure:
 
         Raises Refused if the dates are out of order or no document is cited.
         """
-        faults = Faults(STANDARD)
+        faults = Faults(STANDARDS_CLAUSE)
         with faults.at():
-            in_order(first_day, last_day, under=STANDARD, field="last_day")
-        paper = faults.paper(document, "việc công khai")
+            require_days_in_order(first_day, last_day, under=STANDARDS_CLAUSE, field="last_day")
+        paper = faults.require_document(document, "việc công khai")
         faults.refuse()
         return NominationPublished(
             level=level,
-            wording=Wording.of(rules).stored(level),
+            wording=Wording.of(rules).subset_to_store(level),
             first_day=first_day,
             last_day=last_day,
             place=place,
@@ -207,15 +207,15 @@ class Procedure:
 
         Raises Refused if no standard is listed, one is listed twice, or no document is cited.
         """
-        faults = Faults(STANDARD)
+        faults = Faults(STANDARDS_CLAUSE)
         faults.check(standards, "phải nêu ít nhất một tiêu chuẩn", field="standards")
         citations = [s.standard for s in standards]
-        faults.once(citations, "một tiêu chuẩn ghi hai lần", field="standards")
-        paper = faults.paper(document, "thẩm định tiêu chuẩn")
+        faults.check_unique(citations, "một tiêu chuẩn ghi hai lần", field="standards")
+        paper = faults.require_document(document, "thẩm định tiêu chuẩn")
         faults.refuse()
         return StandardsFound(
             level=level,
-            wording=Wording.of(rules).stored(level),
+            wording=Wording.of(rules).subset_to_store(level),
             standards=tuple(standards),
             met=all(s.met for s in standards),
             document=paper,
@@ -227,7 +227,7 @@ class Procedure:
         *,
         received_on: date,
         items: Sequence[str],
-        measured: Received,
+        measured: DossierCheck,
         women: int | None = None,
         people: int | None = None,
         document: DocumentRef | None = None,
@@ -239,8 +239,8 @@ class Procedure:
         Raises Refused if an item is listed twice, or the headcounts `women` and `people` are
         inconsistent.
         """
-        faults = Faults(DOSSIER)
-        faults.once(items, "một loại giấy tờ ghi hai lần", field="items")
+        faults = Faults(DOSSIER_CLAUSE)
+        faults.check_unique(items, "một loại giấy tờ ghi hai lần", field="items")
         faults.check(
             (women is None) == (people is None) and (women or 0) <= (people or 0),
             "số nữ phải ghi cùng tổng số người và không nhiều hơn",
@@ -250,7 +250,7 @@ class Procedure:
         deadline = measured.deadline
         return FileReceived(
             level=level,
-            wording=Wording.of(rules).stored(level),
+            wording=Wording.of(rules).subset_to_store(level),
             received_on=received_on,
             items=tuple(items),
             missing=measured.missing,
@@ -277,10 +277,10 @@ class Procedure:
         """
         self._require_file(level, rules)
         if not missing:
-            raise Refused("phải nêu hồ sơ còn thiếu gì", under=DOSSIER, field="missing")
+            raise Refused("phải nêu hồ sơ còn thiếu gì", under=DOSSIER_CLAUSE, field="missing")
         return FileFoundIncomplete(
             level=level,
-            wording=Wording.of(rules).stored(level),
+            wording=Wording.of(rules).subset_to_store(level),
             missing=tuple(missing),
             document=document,
             reason=reason,
@@ -299,24 +299,28 @@ class Procedure:
         Raises WrongStage if no dossier is held, and Unjustified without a document and a reason.
         """
         self._require_file(level, rules)
-        paper, stated_reason = resting_on(document, reason, "trả lại hồ sơ", DOSSIER)
+        paper, stated_reason = require_document_and_reason(
+            document, reason, "trả lại hồ sơ", DOSSIER_CLAUSE
+        )
         return FileReturned(
             level=level,
-            wording=Wording.of(rules).stored(level),
+            wording=Wording.of(rules).subset_to_store(level),
             document=paper,
             reason=stated_reason,
         )
 
     def holds_file(self, level: Level) -> bool:
         """Return whether the dossier for an award was received and has not been sent back."""
-        file = self.of(level).file
+        file = self.steps_for(level).file
         return file is not None and file.state != "RETURNED"
 
     def _require_file(self, level: Level, rules: Regulation | None) -> None:
         """Raise WrongStage unless the award's dossier was received and has not been sent back."""
         if not self.holds_file(level):
             says = f"chưa nhận hồ sơ đề nghị {Wording.of(rules).award(level)} của đơn vị"
-            raise WrongStage(says, under=DOSSIER, field="level", first_act="award.receive-file")
+            raise WrongStage(
+                says, under=DOSSIER_CLAUSE, field="level", first_act="award.receive-file"
+            )
 
     # The fold
 
@@ -325,16 +329,18 @@ class Procedure:
         position = recorded.position
         match recorded.facts:
             case AwardBallotRecorded(level=level, voters=voters, met=met):
-                ballots = {**self.of(level).ballots, voters: (met, position)}
-                return self._with_steps(level, replace(self.of(level), ballots=ballots))
+                ballots = {**self.steps_for(level).ballots, voters: (met, position)}
+                return self._with_steps(level, replace(self.steps_for(level), ballots=ballots))
             case NominationPublished(level=level, first_day=first, last_day=last):
                 return self._with_steps(
-                    level, replace(self.of(level), published=(first, last, position))
+                    level, replace(self.steps_for(level), published=(first, last, position))
                 )
             case StandardsFound(level=level, met=met):
-                return self._with_steps(level, replace(self.of(level), standards=(met, position)))
+                return self._with_steps(
+                    level, replace(self.steps_for(level), standards=(met, position))
+                )
             case FileReceived(level=level) as e:
-                file = File(
+                file = AwardFile(
                     state="INCOMPLETE" if e.missing else "COMPLETE",
                     on=e.received_on,
                     late=e.late,
@@ -343,7 +349,7 @@ class Procedure:
                     people=e.people,
                     position=position,
                 )
-                return self._with_steps(level, replace(self.of(level), file=file))
+                return self._with_steps(level, replace(self.steps_for(level), file=file))
             case FileFoundIncomplete(level=level, missing=missing):
                 return self._with_file_state(level, "INCOMPLETE", position, missing)
             case FileReturned(level=level):
@@ -355,7 +361,7 @@ class Procedure:
         self, level: Level, state: FileState, position: int, missing: tuple[str, ...] = ()
     ) -> Self:
         """Return a copy with the dossier's new state, or unchanged if no dossier was received."""
-        steps = self.of(level)
+        steps = self.steps_for(level)
         if steps.file is None:
             return self
         file = replace(
@@ -363,5 +369,5 @@ class Procedure:
         )
         return self._with_steps(level, replace(steps, file=file))
 
-    def _with_steps(self, level: Level, steps: Steps) -> Self:
+    def _with_steps(self, level: Level, steps: ProcedureSteps) -> Self:
         return replace(self, levels={**self.levels, level: steps})

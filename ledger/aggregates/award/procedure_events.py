@@ -2,6 +2,11 @@
 
 They record ballots, publication, checks of legal standards, dossiers (called files) and returned
 proposals. The state that they fold into is in `ledger.aggregates.award.procedure`.
+
+Class variables describe an event to the generic code for corrections and dates (see `Event`):
+`identity` names its subject, `sets` the values that a later event can overwrite, `rests_on` what it
+depends on, and `follows` what must precede it. `settles` makes changing its basis an override.
+`happened` is the field with its date, and `as_known` fields stay true after any correction.
 """
 
 from typing import Annotated
@@ -31,9 +36,9 @@ from ledger.kernel.events import StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Document, MeetingNamed, ReceivedOn
-from ledger.kernel.values import Code, Day, Position, Text, Value, viet_day
-from ledger.rulebook.ballots import counts_said
-from ledger.rulebook.quorum import too_few
+from ledger.kernel.values import Code, Day, Position, Text, Value, meeting_suffix, viet_day
+from ledger.rulebook.ballots import describe_vote_counts
+from ledger.rulebook.quorum import describe_missed_quorum
 from ledger.rulebook.regulation import AwardLevel
 
 
@@ -77,31 +82,30 @@ class AwardBallotRecorded(
     short_of: Annotated[tuple[int, int] | None, Called("Thiếu so với tỷ lệ phải có mặt")] = None
     by_default: Annotated[bool | None, Called("Quy định không nêu số phiếu cần")] = None
 
-    def happens_under(self) -> str | None:
+    def governing_clause(self) -> str | None:
         """Return the regulation's clause on this ballot, or None if the default rule applied."""
-        return None if self.by_default else super().happens_under()
+        return None if self.by_default else super().governing_clause()
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = meeting_suffix(self.meeting)
         outcome = "ĐẠT" if self.met else "KHÔNG ĐẠT"
         if self.short_of:
-            outcome = (
-                f"{'đủ phiếu nhưng' if self.met else outcome + ','} có mặt {too_few(self.short_of)}"
-            )
-        votes = counts_said(
+            opening = "đủ phiếu nhưng" if self.met else f"{outcome},"
+            outcome = f"{opening} có mặt {describe_missed_quorum(self.short_of)}"
+        votes = describe_vote_counts(
             {
                 "{} phiếu đồng ý": self.in_favour,
                 "{} không đồng ý": self.against,
                 "{} phiếu trắng": self.blank,
             }
         )
-        attendance = counts_said(
+        attendance = describe_vote_counts(
             {"có mặt {}": self.present, "gửi ý kiến bằng văn bản {}": self.in_writing}
         )
         default_note = " (quá nửa, vì quy định không nêu tỷ lệ)" if self.by_default else ""
         return (
-            f"{VOTERS[self.voters]} bỏ phiếu về {self.said.award(self.level)}"
+            f"{VOTERS[self.voters]} bỏ phiếu về {self.display_names.award(self.level)}"
             f"{at_meeting}: {votes}, "
             f"trên tổng số {self.members} thành viên{f' ({attendance})' if attendance else ''}; "
             f"cần {self.needed} phiếu{default_note}, {outcome}, theo {self.document.printed}"
@@ -131,7 +135,8 @@ class NominationPublished(
         """Describe the event in plain Vietnamese."""
         at_place = f" tại {self.place}" if self.place else ""
         return (
-            f"Công khai đơn vị được đề nghị {self.said.award(self.level)}{at_place} từ ngày "
+            f"Công khai đơn vị được đề nghị {self.display_names.award(self.level)}{at_place} "
+            f"từ ngày "
             f"{viet_day(self.first_day)} đến hết ngày {viet_day(self.last_day)}, "
             f"theo {self.document.printed}"
         )
@@ -178,7 +183,8 @@ class StandardsFound(
         )
         overall = "đạt" if self.met else "KHÔNG ĐẠT"
         return (
-            f"Thẩm định tiêu chuẩn {self.said.award(self.level)} theo luật: {overall} ({details}), "
+            f"Thẩm định tiêu chuẩn {self.display_names.award(self.level)} theo luật: "
+            f"{overall} ({details}), "
             f"theo {self.document.printed}"
         )
 
@@ -198,7 +204,7 @@ class FileReceived(
 
     happened = "received_on"
     identity = ("level",)
-    sets = (Sets("file", of="level", to="missing women people", by_paper=False),)
+    sets = (Sets("file", of="level", to="missing women people", is_dated_by_document=False),)
     rests_on = ()
 
     level: AwardLevel
@@ -220,7 +226,7 @@ class FileReceived(
         if self.late and self.deadline is not None:
             late = f", MUỘN so với hạn ngày {viet_day(self.deadline)}"
         return (
-            f"Nhận hồ sơ đề nghị {self.said.award(self.level)} ngày "
+            f"Nhận hồ sơ đề nghị {self.display_names.award(self.level)} ngày "
             f"{viet_day(self.received_on)}{late}{contents}{lacking}"
         )
 
@@ -235,7 +241,7 @@ class FileFoundIncomplete(
 
     follows = (FileReceived,)
     identity = ("level",)
-    sets = (Sets("file", of="level", to="missing", by_paper=False),)
+    sets = (Sets("file", of="level", to="missing", is_dated_by_document=False),)
     rests_on = (*steps(*follows),)
 
     level: AwardLevel
@@ -246,7 +252,7 @@ class FileFoundIncomplete(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         return (
-            f"Hồ sơ đề nghị {self.said.award(self.level)} chưa đủ, còn "
+            f"Hồ sơ đề nghị {self.display_names.award(self.level)} chưa đủ, còn "
             f"thiếu: {'; '.join(self.missing)}"
         )
 
@@ -258,7 +264,7 @@ class FileReturned(
 
     follows = (FileReceived,)
     identity = ("level",)
-    sets = (Sets("file", of="level", by_paper=False),)
+    sets = (Sets("file", of="level", is_dated_by_document=False),)
     rests_on = (*steps(*follows),)
 
     level: AwardLevel
@@ -267,7 +273,10 @@ class FileReturned(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Trả lại hồ sơ đề nghị {self.said.award(self.level)}, theo {self.document.printed}"
+        return (
+            f"Trả lại hồ sơ đề nghị {self.display_names.award(self.level)}, "
+            f"theo {self.document.printed}"
+        )
 
 
 class ProposalReturned(
@@ -290,9 +299,9 @@ class ProposalReturned(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        authority = self.said.body(self.returned_by)
+        authority = self.display_names.body(self.returned_by)
         return (
-            f"{authority} trả lại đề nghị {self.said.award(self.level)} của "
-            f"{self.said.body(self.proposed_by)}, "
+            f"{authority} trả lại đề nghị {self.display_names.award(self.level)} của "
+            f"{self.display_names.body(self.proposed_by)}, "
             f"theo {self.document.printed}"
         )

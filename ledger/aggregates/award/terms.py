@@ -1,6 +1,7 @@
 """Field types and codes that the events and commands of an award (khen thưởng) share.
 
 Each is defined once with its Vietnamese label, so that all of them describe it in the same way.
+`Called` gives a field's label, hint and example. A `Level` is the code of an award.
 """
 
 from typing import Annotated, Literal, get_args
@@ -68,12 +69,12 @@ ProposedBy = Annotated[
 AwardOutcome = Annotated[Outcome, Called("Kết quả", "Tặng, không tặng hay chưa xét.")]
 DecidedBy = Annotated[Code, Called("Người có thẩm quyền")]
 CancelledFor = Annotated[Cancellation, Called("Căn cứ", "Vì sao quyết định bị hủy.")]
-AmendedAfter = Annotated[
+AmendingComplaint = Annotated[
     Code,
     Called("Khiếu nại", "Nếu quyết định tặng được sửa đổi sau khiếu nại.", "KN-01"),
     CodeOf("complaint"),
 ]
-MovedWhat = Annotated[ReviewCause, Called("Nguyên nhân", "Điều gì đã thay đổi.")]
+CauseOfReview = Annotated[ReviewCause, Called("Nguyên nhân", "Điều gì đã thay đổi.")]
 AgainstRules = Annotated[bool, Called("Vượt kết quả xét điều kiện")]
 
 Count = Annotated[int, Field(ge=0, le=10_000)]

@@ -29,20 +29,21 @@ class Wording(Value):
 
     @staticmethod
     def of(rules: Regulation | None, *, deciding: bool = False) -> Wording:
-        """Return a regulation's display names, or the built-in names if `rules` is None.
+        """Return a regulation's display names; the built-in ones if it is shipped or None.
 
-        With `deciding`, the district gets the name of whoever signs its award decisions.
+        With `deciding`, an office's own regulation names the district as it signs award decisions.
         """
         if rules is None or rules.is_shipped:
             return SHIPPED_WORDING
         names = {code: body_name(code, rules) for code in AUTHORITIES}
-        names |= {"DISTRICT": rules.grantor_name("DISTRICT")} if deciding else {}
+        if deciding:
+            names["DISTRICT"] = rules.grantor_name("DISTRICT")
         return Wording(
             awards=tuple(NamedCode(code=a.code, name=a.name) for a in rules.awards),
             bodies=tuple(NamedCode(code=code, name=name) for code, name in names.items()),
         )
 
-    def stored(self, *codes: str | None) -> Self | None:
+    def subset_to_store(self, *codes: str | None) -> Self | None:
         """Return only the names for `codes`, to store in an event that mentions those codes.
 
         Returns None for the built-in names, which need not be stored.
@@ -65,7 +66,7 @@ class Wording(Value):
         """Return the name of a proposing or deciding organisation, or its code if unknown."""
         return next((body.name for body in self.bodies if body.code == code), code)
 
-    def above(self, level: str, most: str | None) -> bool:
+    def outranks(self, level: str, most: str | None) -> bool:
         """Return whether the award `level` outranks `most`, the best award that a unit can get.
 
         False if either is not in this list of awards, or if `most` is None, which means unknown.
@@ -86,7 +87,7 @@ class EventOnAwards(Event):
     wording: Annotated[Wording | None, Called("Tên gọi theo quy định"), FOR_PROGRAMS] = None
 
     @property
-    def said(self) -> Wording:
+    def display_names(self) -> Wording:
         """Return the display names for describing this event: stored if any, otherwise built-in."""
         return self.wording or SHIPPED_WORDING
 
@@ -96,5 +97,9 @@ def recorded_names(events: Iterable[AnyRecorded]) -> dict[str, str]:
 
     Unlike the current regulation, this also covers awards that only an earlier regulation defined.
     """
-    award_lists = (r.facts.said.awards for r in events if isinstance(r.facts, EventOnAwards))
+    award_lists = (
+        event.facts.display_names.awards
+        for event in events
+        if isinstance(event.facts, EventOnAwards)
+    )
     return {award.code: award.name for awards in award_lists for award in awards}

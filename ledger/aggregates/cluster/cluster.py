@@ -12,6 +12,11 @@ The Head and the Deputy (cụm, khối trưởng; cụm, khối phó) are units.
 acts on their behalf. A term belongs to a season: last year's Head stays in charge of last year's
 season until it is closed, while the new Head already leads the next (R-31,
 `ledger.rulebook.leadership`). Dissolving is final.
+The City is the authority above the council; codes such as A.I.1 cite clauses of the regulation.
+`Faults` collects errors, also those raised within `faults.at()`; `faults.refuse()` raises them all.
+An error names the clause (`under`) and the request's `field`. Its message is in Vietnamese, or in
+`both` languages.
+
 Stream: `cluster/<code>`.
 """
 
@@ -30,29 +35,33 @@ from ledger.aggregates.cluster.events import (
     LeadershipIntroduced,
     MemberAdmitted,
     MemberLeft,
-    ended_early,
+    early_term_ending,
 )
 from ledger.aggregates.cluster.roster import Roster
 from ledger.aggregates.cluster.terms import ClusterKind, MemberMove
-from ledger.kernel.actors import must_not_be_the_citys
+from ledger.kernel.actors import refuse_city_code
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import ONE_DAY, DocumentRef, viet_day
-from ledger.rulebook.binding import in_order, years_later
-from ledger.rulebook.delegation import DELEGATION, in_writing
+from ledger.rulebook.binding import require_days_in_order, years_later
+from ledger.rulebook.delegation import DELEGATION, require_written_delegation
 from ledger.rulebook.leadership import LEADERSHIP, VIET_LEADS, Leader, Leads
-from ledger.rulebook.quorum import too_few
+from ledger.rulebook.quorum import describe_missed_quorum
 
-CITY_DECIDES = clause_about("cluster.members")
-COLLECTIVE = clause_about("cluster.quorum")
+MEMBERSHIP_CLAUSE = clause_about("cluster.members")
+QUORUM_CLAUSE = clause_about("cluster.quorum")
 
-NAMING = (ClusterEstablished, ClusterRenamed)
+NAMING_EVENTS = (ClusterEstablished, ClusterRenamed)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0}"):
     """The cluster aggregate, which adds the commands to the state in `Roster`."""
+
+    @property
+    def _cluster_code(self) -> str:
+        return self.part(self.stream, "cluster")
 
     # The City's decisions
 
@@ -69,14 +78,15 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 
         Raises Refused if its code was ever used or is reserved for the City, or without `document`.
         """
-        faults = Faults(CITY_DECIDES)
+        faults = Faults(MEMBERSHIP_CLAUSE)
         says = both(
-            f"mã {self.code(1)} đã là của {self.names.last}, không dùng lại được",
-            f"The code {self.code(1)} is already taken.",
+            f"mã {self._cluster_code} đã là của {self.names.last}, không dùng lại được",
+            f"The code {self._cluster_code} is already taken.",
         )
-        if faults.check(self.from_day is None, says, field="code"):
+        is_code_unused = self.from_day is None  # even a dissolved cluster keeps its first day
+        if faults.check(is_code_unused, says, field="code"):
             with faults.at():
-                must_not_be_the_citys(self.code(1), under=CITY_DECIDES)
+                refuse_city_code(self._cluster_code, under=MEMBERSHIP_CLAUSE)
         paper = _cited_decision(document, "thành lập cụm, khối", faults)
         faults.refuse()
         return ClusterEstablished(
@@ -97,13 +107,13 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         """
         if self.from_day is None or self.from_day <= from_day:
             raise Refused(
-                f"sổ cái đã có cụm, khối {self.code(1)} vào ngày {viet_day(from_day)}",
-                under=CITY_DECIDES,
+                f"sổ cái đã có cụm, khối {self._cluster_code} vào ngày {viet_day(from_day)}",
+                under=MEMBERSHIP_CLAUSE,
                 field="from_day",
             )
         return ClusterEstablished(
             name=name,
-            kind="KHOI" if self.kind == "KHOI" else "CUM",
+            kind="KHOI" if self.kind == "KHOI" else "CUM",  # unchanged; narrows `str` to its type
             council=self.council,
             from_day=from_day,
             document=document,
@@ -112,11 +122,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
     def rename(self, name: str, *, from_day: date, document: DocumentRef | None) -> ClusterRenamed:
         """Rename the cluster from `from_day` on, citing the authority's decision."""
         self._require_existing(from_day)
-        faults = Faults(CITY_DECIDES)
+        faults = Faults(MEMBERSHIP_CLAUSE)
         with faults.at():
-            naming = (r for r in reversed(self.past) if isinstance(r.facts, NAMING))
-            named_at = next((r.position for r in naming), None)
-            self.names.must_move(name, from_day, under=CITY_DECIDES, named_at=named_at)
+            self.names.check_renaming(
+                name, from_day, under=MEMBERSHIP_CLAUSE, named_at=self._last_naming_position()
+            )
         paper = _cited_decision(document, "đổi tên cụm, khối", faults)
         faults.refuse()
         return ClusterRenamed(
@@ -125,6 +135,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             from_day=from_day,
             document=paper,
         )
+
+    def _last_naming_position(self) -> int | None:
+        """Return the latest naming event's position, for a refused renaming to point at."""
+        namings = (event for event in reversed(self.past) if isinstance(event.facts, NAMING_EVENTS))
+        return next((event.position for event in namings), None)
 
     def dissolve(
         self, *, to_day: date, document: DocumentRef | None, moves: Sequence[MemberMove] = ()
@@ -139,11 +154,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         if self.to_day is not None:
             raise WrongStage(
                 both("cụm, khối đã giải thể", "The cluster is already dissolved."),
-                under=CITY_DECIDES,
+                under=MEMBERSHIP_CLAUSE,
                 field="to_day",
             )
         members = self.roster(to_day)
-        faults = Faults(CITY_DECIDES)
+        faults = Faults(MEMBERSHIP_CLAUSE)
         for index, move in enumerate(moves):
             faults.check(
                 move.unit in members,
@@ -153,14 +168,9 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             )
         paper = _cited_decision(document, "giải thể cụm, khối", faults)
         faults.refuse()
-        return (
-            ClusterDissolved(to_day=to_day, document=paper, moves=tuple(moves) or None),
-            *(
-                ended_early(term, to_day, "cụm, khối giải thể", paper)
-                for unit in members
-                for term in self.leadership.of(unit, to_day)
-            ),
-        )
+        dissolution = ClusterDissolved(to_day=to_day, document=paper, moves=tuple(moves) or None)
+        reason = "cụm, khối giải thể"  # «the cluster is dissolved»
+        return dissolution, *self._end_terms(members, to_day, reason, paper)
 
     def admit(
         self,
@@ -177,9 +187,9 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         Refused if the period overlaps a membership here or elsewhere.
         """
         self._require_existing(from_day)
-        faults = Faults(CITY_DECIDES)
+        faults = Faults(MEMBERSHIP_CLAUSE)
         with faults.at():
-            in_order(from_day, to_day, under=CITY_DECIDES)
+            require_days_in_order(from_day, to_day, under=MEMBERSHIP_CLAUSE)
             self._require_no_membership(unit, from_day, to_day, elsewhere)
         paper = _cited_decision(document, "thêm thành viên", faults)
         faults.refuse()
@@ -197,7 +207,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
 
         Raises Refused if the unit has no membership to end on that day, or without `document`.
         """
-        faults = Faults(CITY_DECIDES)
+        faults = Faults(MEMBERSHIP_CLAUSE)
         faults.check(
             self.memberships.running(unit, to_day),
             both(
@@ -208,13 +218,19 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         )
         paper = _cited_decision(document, "cho thành viên rời cụm, khối", faults)
         faults.refuse()
-        return (
-            MemberLeft(unit=unit, to_day=to_day, document=paper),
-            *(
-                ended_early(term, to_day, "đơn vị thôi là thành viên của cụm, khối", paper)
-                for term in self.leadership.of(unit, to_day)
-            ),
-        )
+        departure = MemberLeft(unit=unit, to_day=to_day, document=paper)
+        reason = "đơn vị thôi là thành viên của cụm, khối"  # «the unit is no longer a member»
+        return departure, *self._end_terms([unit], to_day, reason, paper)
+
+    def _end_terms(
+        self, units: Sequence[str], to_day: date, reason: str, document: DocumentRef
+    ) -> list[LeadershipEnded]:
+        """Return the events that end these units' terms as Head or Deputy on `to_day`."""
+        return [
+            early_term_ending(term, to_day, reason, document)
+            for unit in units
+            for term in self.leadership.running_terms_of(unit, to_day)
+        ]
 
     # Head and Deputy
 
@@ -239,25 +255,37 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         faults = Faults(LEADERSHIP)
         with faults.at():
             self._require_member(unit, on)
-        introductions = [r for r in self.past if isinstance(r.facts, LeadershipIntroduced)]
-        latest = {r.facts.role: r for r in introductions if r.facts.season == season}
-        for other_role, earlier in latest.items():
-            faults.check(
-                other_role == role or earlier.facts.unit != unit,
-                f"đơn vị {unit} đã được giới thiệu làm {VIET_LEADS[other_role]} năm {season} "
-                f"(sự kiện số {earlier.position}), không kiêm cả trưởng và phó",
-                field="unit",
-            )
+        self._check_not_candidate_for_other_role(unit, role, season, faults)
         faults.check(
             quorate,
-            f"cuộc họp {too_few(quorum_of)} nên không giới thiệu {VIET_LEADS[role]} được",
-            under=COLLECTIVE,
+            f"cuộc họp {describe_missed_quorum(quorum_of)} "
+            f"nên không giới thiệu {VIET_LEADS[role]} được",
+            under=QUORUM_CLAUSE,
             field="meeting",
         )
         faults.refuse()
         return LeadershipIntroduced(
             unit=unit, role=role, season=season, meeting=meeting, document=document
         )
+
+    def _check_not_candidate_for_other_role(
+        self, unit: str, role: Leads, season: str, faults: Faults
+    ) -> None:
+        """Add an error if the unit would be the season's candidate for both Head and Deputy."""
+        # A later introduction for a role replaces the earlier one.
+        latest_by_role = {
+            event.facts.role: event
+            for event in self.past
+            if isinstance(event.facts, LeadershipIntroduced) and event.facts.season == season
+        }
+        for other_role, introduction in latest_by_role.items():
+            would_hold_both = other_role != role and introduction.facts.unit == unit
+            faults.check(
+                not would_hold_both,
+                f"đơn vị {unit} đã được giới thiệu làm {VIET_LEADS[other_role]} năm {season} "
+                f"(sự kiện số {introduction.position}), không kiêm cả trưởng và phó",
+                field="unit",
+            )
 
     def assign(
         self,
@@ -286,17 +314,19 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
                 field="to_day",
                 code="required-here",
             )
-        last = to_day or years_later(from_day, term_years or 0) - ONE_DAY
+        # `or 0` is only for the type checker: without `to_day`, `term_years` is given.
+        last_day = to_day or (years_later(from_day, term_years or 0) - ONE_DAY)
         faults = Faults(LEADERSHIP)
         with faults.at():
             self._require_member(unit, from_day)
         with faults.at():
-            in_order(from_day, last, under=LEADERSHIP)
-            self.leadership.must_be_free(Leader(unit, role, season), from_day, last)
+            require_days_in_order(from_day, last_day, under=LEADERSHIP)
+            self.leadership.must_be_free(Leader(unit, role, season), from_day, last_day)
         faults.refuse()
         return LeadershipAssigned(
-            unit=unit, role=role, from_day=from_day, to_day=last, season=season, document=document
-        )
+            unit=unit, role=role, from_day=from_day, to_day=last_day, season=season,
+            document=document,
+        )  # fmt: skip
 
     def hand_over(
         self,
@@ -316,9 +346,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         it, or no reason is given.
         """
         eve = from_day - ONE_DAY
-        old_term = self.leadership.running(role, eve, season)
-        predecessor, _, season = old_term.what
-        if predecessor == unit:
+        old_term = self.leadership.running_term(role, eve, season)
+        old_leader = old_term.what
+        season = old_leader.season  # the caller may have left it out
+        if old_leader.unit == unit:
             raise Refused(
                 f"đơn vị {unit} đang làm {VIET_LEADS[role]} {old_term.days()}, "
                 "không tự thay chính mình",
@@ -328,9 +359,10 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         faults = Faults(LEADERSHIP)
         with faults.at():
             ending = self.end_leadership(
-                predecessor, role, to_day=eve, season=season, reason=reason, document=document
+                old_leader.unit, role, to_day=eve, season=season, reason=reason, document=document
             )
-        vacant_cluster = replace(self, leadership=self.leadership.cut(old_term.what, eve))
+        # Check the appointment as if the old term had ended, or the two would clash.
+        vacant_cluster = replace(self, leadership=self.leadership.with_end_on(old_leader, eve))
         last_day = to_day or old_term.to_day
         with faults.at():
             assignment = vacant_cluster.assign(
@@ -354,14 +386,14 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         Raises Refused unless exactly one matching term runs past that day, and Unjustified without
         a reason.
         """
-        term = self.leadership.running(role, to_day, season, unit)
+        term = self.leadership.running_term(role, to_day, season, unit)
         if not reason:
             raise Unjustified(
                 f"kết thúc sớm nhiệm kỳ {VIET_LEADS[role]} phải nêu lý do",
                 under=LEADERSHIP,
                 field="reason",
             )
-        return ended_early(term, to_day, reason, document)
+        return early_term_ending(term, to_day, reason, document)
 
     def delegate(
         self,
@@ -386,7 +418,9 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         with faults.at():
             self._require_role(deputy, "DEPUTY", from_day, season)
         with faults.at():
-            stated_scope, last_day, paper = in_writing(scope, from_day, to_day, document)
+            stated_scope, last_day, paper = require_written_delegation(
+                scope, from_day, to_day, document
+            )
         faults.refuse()
         return DelegationGranted(
             head=head,
@@ -429,11 +463,11 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
         if self.from_day is None:
             raise WrongStage(
                 both(
-                    f"chưa có cụm, khối mang mã {self.code(1)}",
-                    f"There is no cluster {self.code(1)}.",
+                    f"chưa có cụm, khối mang mã {self._cluster_code}",
+                    f"There is no cluster {self._cluster_code}.",
                 ),
-                under=CITY_DECIDES,
-                first_act="cluster.establish",
+                under=MEMBERSHIP_CLAUSE,
+                first_act="cluster.establish",  # the command that must come first
             )
         if on < self.from_day:
             says = f"cụm, khối thành lập từ ngày {viet_day(self.from_day)}"
@@ -442,26 +476,26 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
                     f"{says}, ngày {viet_day(on)} chưa có",
                     f"The cluster exists only from {self.from_day}.",
                 ),
-                under=CITY_DECIDES,
+                under=MEMBERSHIP_CLAUSE,
             )
         if self.to_day is not None and on > self.to_day:
             says = both(
                 f"cụm, khối đã giải thể sau ngày {viet_day(self.to_day)}",
                 f"The cluster was dissolved after {self.to_day}.",
             )
-            raise WrongStage(says, under=CITY_DECIDES)
+            raise WrongStage(says, under=MEMBERSHIP_CLAUSE)
 
     def _require_no_membership(
         self, unit: str, from_day: date, to_day: date | None, elsewhere: str | None
     ) -> None:
         """Raise Refused if the unit already belongs to this or another cluster in the period."""
-        if clash := self.memberships.clash(unit, from_day, to_day):
+        if clash := self.memberships.overlapping(unit, from_day, to_day):
             raise Refused(
                 both(
                     f"đơn vị {unit} đã là thành viên {clash.days()}",
                     f"{unit} is already a member, since {clash.from_day}.",
                 ),
-                under=CITY_DECIDES,
+                under=MEMBERSHIP_CLAUSE,
                 field="from_day",
             )
         if elsewhere:
@@ -472,7 +506,7 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
                     f"{unit} belongs to another cluster in this period; it must leave that one "
                     "first.",
                 ),
-                under=CITY_DECIDES,
+                under=MEMBERSHIP_CLAUSE,
                 field="unit",
             )
 
@@ -494,14 +528,15 @@ class Cluster(Roster, kind="cluster", key=("cluster",), called="cụm, khối {0
             raise Refused(
                 f"ngày {viet_day(on)} đơn vị {unit} không làm {VIET_LEADS[role]}",
                 under=DELEGATION,
+                # The Head is the request's author and has no field, so the date is blamed.
                 field="deputy" if role == "DEPUTY" else "from_day",
             )
 
 
-def _cited_decision(document: DocumentRef | None, act: str, faults: Faults) -> DocumentRef:
+def _cited_decision(document: DocumentRef | None, command_name: str, faults: Faults) -> DocumentRef:
     """Return the authority's decision that a change to a cluster must cite.
 
-    If it is missing, add an error to `faults`, with `act` as the command's name in the message.
+    If it is missing, add the error «<command_name> must cite the competent authority's decision».
     """
-    says = f"{act} phải dẫn quyết định của cơ quan có thẩm quyền"
-    return faults.basis(document, says, under=CITY_DECIDES, field="document")
+    says = f"{command_name} phải dẫn quyết định của cơ quan có thẩm quyền"
+    return faults.require_justification(document, says, under=MEMBERSHIP_CLAUSE, field="document")

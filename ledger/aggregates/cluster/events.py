@@ -1,6 +1,10 @@
 """Events of a cluster (cụm, khối thi đua): a group of similar units that compete together.
 
-The commands, and the order in which the events can happen, are in `ledger.aggregates.cluster`.
+The commands, and the order in which the events can happen, are in `cluster.py`.
+
+Class variables describe each event to generic code, such as corrections (see `Event`). `identity`
+names the fields that identify its subject, and `sets` the values that a later event can overwrite.
+`rests_on` lists the earlier events that it depends on; voiding one of its `steps` voids it too.
 """
 
 from datetime import date
@@ -28,7 +32,7 @@ from ledger.kernel.terms import (
     ToDay,
     UnitCode,
 )
-from ledger.kernel.values import DocumentRef, as_per, viet_day
+from ledger.kernel.values import DocumentRef, citation_suffix, meeting_suffix, viet_day
 from ledger.rulebook.binding import Binding, viet_days
 from ledger.rulebook.leadership import VIET_LEADS, Leader, LeadingRole
 
@@ -56,8 +60,9 @@ class ClusterEstablished(
         """Describe the event in plain Vietnamese."""
         kind = VIET_KIND[self.kind]
         name_has_kind = self.name.casefold().startswith(kind.casefold())
+        full_name = self.name if name_has_kind else f"{kind} thi đua {self.name}"
         return (
-            f"Thành lập {self.name if name_has_kind else f'{kind} thi đua {self.name}'} "
+            f"Thành lập {full_name} "
             f"từ ngày {viet_day(self.from_day)}, thuộc Hội đồng {self.council}, "
             f"theo {self.document.printed}"
         )
@@ -201,7 +206,7 @@ class LeadershipIntroduced(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = meeting_suffix(self.meeting)
         return (
             f"Giới thiệu đơn vị {self.unit} làm {VIET_LEADS[self.role]} "
             f"cho năm thi đua {self.season}{at_meeting}"
@@ -239,7 +244,7 @@ class LeadershipAssigned(
         season = f" cho năm thi đua {self.season}" if self.season else ""
         return (
             f"Phân công đơn vị {self.unit} làm {VIET_LEADS[self.role]}{season}, "
-            f"{viet_days(self.from_day, self.to_day)}{as_per(self.document)}"
+            f"{viet_days(self.from_day, self.to_day)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -271,7 +276,7 @@ class LeadershipEnded(
         season = f" của năm thi đua {self.season}" if self.season else ""
         return (
             f"Đơn vị {self.unit} thôi làm {VIET_LEADS[self.role]}{season} "
-            f"sau ngày {viet_day(self.to_day)}{as_per(self.document)}"
+            f"sau ngày {viet_day(self.to_day)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -348,7 +353,7 @@ class DelegationEnded(
         return (self.head, self.deputy)
 
 
-def ended_early(
+def early_term_ending(
     term: Binding[Leader], to_day: date, reason: str, document: DocumentRef | None
 ) -> LeadershipEnded:
     """Build the event that ends a Head's or Deputy's term early, with `to_day` as its last day."""

@@ -1,7 +1,7 @@
 """A cluster's roster (danh sách): who belongs to it, leads it and acts for its Head, by date.
 
-Commands can take effect in the past, so the state holds every period and not just the current one.
-This module has the state and its fold. The commands are in `cluster.py`.
+A cluster is a group of competing units. Commands can take effect in the past, so the state holds
+every period (`Binding`), not just the current one. The commands are in `cluster.py`.
 """
 
 from dataclasses import dataclass, field, replace
@@ -21,8 +21,8 @@ from ledger.aggregates.cluster.events import (
     MemberLeft,
 )
 from ledger.kernel.events import AnyRecorded, NameCorrected, State
-from ledger.rulebook.binding import Binding, Bindings, Names
-from ledger.rulebook.delegation import Delegated, Delegations
+from ledger.rulebook.binding import Binding, Bindings, NameHistory
+from ledger.rulebook.delegation import Delegation, Delegations
 from ledger.rulebook.leadership import Leader, Leadership, Leads
 
 
@@ -32,17 +32,18 @@ class Roster(State):
 
     kind: str = ""
     council: str = ""
-    names: Names = field(default_factory=Names)
+    names: NameHistory = field(default_factory=NameHistory)
     from_day: date | None = None
     to_day: date | None = None
     members: Bindings[str] = field(default_factory=Bindings)
     introduced: tuple[Leader, ...] = ()
+    """The units that the members put forward as Head or Deputy for a coming season."""
     leadership: Leadership = field(default_factory=Leadership)
     delegations: Delegations = field(default_factory=Delegations)
 
     # Queries
 
-    def stood(self, on: date) -> bool:
+    def existed_on(self, on: date) -> bool:
         """Return whether the cluster existed on the date `on`."""
         has_begun = self.from_day is not None and self.from_day <= on
         return has_begun and (self.to_day is None or on <= self.to_day)
@@ -56,10 +57,10 @@ class Roster(State):
         """Return all membership periods, truncated at the cluster's dissolution."""
         if self.to_day is None:
             return self.members
-        periods = (self.as_far_as_it_stood(b) for b in self.members)
+        periods = (self.truncated_at_dissolution(b) for b in self.members)
         return Bindings(tuple(b for b in periods if b is not None))
 
-    def as_far_as_it_stood(self, membership: Binding[str]) -> Binding[str] | None:
+    def truncated_at_dissolution(self, membership: Binding[str]) -> Binding[str] | None:
         """Return a membership period truncated at the cluster's dissolution.
 
         Returns None if the membership would have begun only after the dissolution.
@@ -99,14 +100,14 @@ class Roster(State):
 
     def delegations_in_force(
         self, on: date, season: str | None = None, act: str | None = None
-    ) -> tuple[Delegated, ...]:
+    ) -> tuple[Delegation, ...]:
         """Return the Head's delegations to the Deputy that are in force on a date.
 
         A delegation counts only while both units still hold their roles. `season` and `act` (a
         command's name) narrow the result to the delegations that cover them.
         """
 
-        def is_in_force(delegation: Delegated) -> bool:
+        def is_in_force(delegation: Delegation) -> bool:
             if not delegation.allows(act):
                 return False
             if season is not None and delegation.season not in {None, season}:
@@ -125,7 +126,7 @@ class Roster(State):
         """Apply one event and return the new state."""
         match recorded.facts:
             case ClusterEstablished() as e if self.from_day and e.from_day < self.from_day:
-                names = self.names.borne_before(e.name, e.from_day)
+                names = self.names.with_original_name(e.name, e.from_day)
                 return replace(self, from_day=e.from_day, names=names)
             case ClusterEstablished() as e:
                 return replace(
@@ -133,34 +134,43 @@ class Roster(State):
                     kind=e.kind,
                     council=e.council,
                     from_day=e.from_day,
-                    names=self.names.borne_before(e.name, e.from_day),
+                    names=self.names.with_original_name(e.name, e.from_day),
                 )
             case ClusterRenamed() as e:
-                return replace(self, names=self.names.borne(e.name, e.from_day))
+                return replace(self, names=self.names.with_name(e.name, e.from_day))
             case NameCorrected() as e:
-                return replace(self, names=self.names.respelt(e.name, e.from_day))
+                return replace(self, names=self.names.with_spelling(e.name, e.from_day))
             case ClusterDissolved() as e:
                 return replace(self, to_day=e.to_day)
             case MemberAdmitted() as e:
-                return replace(self, members=self.members.bound(e.unit, e.from_day, e.to_day))
+                return replace(
+                    self, members=self.members.with_binding(e.unit, e.from_day, e.to_day)
+                )
             case MemberLeft() as e:
-                return replace(self, members=self.members.cut(e.unit, e.to_day))
+                return replace(self, members=self.members.with_end_on(e.unit, e.to_day))
             case LeadershipIntroduced() as e:
                 leader = Leader(e.unit, e.role, e.season)
                 return replace(self, introduced=(*self.introduced, leader))
             case LeadershipAssigned() as e:
                 leader = Leader(e.unit, e.role, e.season)
-                return replace(self, leadership=self.leadership.bound(leader, e.from_day, e.to_day))
+                return replace(
+                    self, leadership=self.leadership.with_term(leader, e.from_day, e.to_day)
+                )
             case LeadershipEnded() as e:
                 leader = Leader(e.unit, e.role, e.season)
-                return replace(self, leadership=self.leadership.cut(leader, e.to_day))
+                return replace(self, leadership=self.leadership.with_end_on(leader, e.to_day))
             case DelegationGranted() as e:
                 acts = e.acts or ()
-                delegation = Delegated(recorded.position, e.head, e.deputy, e.scope, e.season, acts)
+                delegation = Delegation(
+                    recorded.position, e.head, e.deputy, e.scope, e.season, acts
+                )
                 return replace(
-                    self, delegations=self.delegations.bound(delegation, e.from_day, e.to_day)
+                    self,
+                    delegations=self.delegations.with_delegation(delegation, e.from_day, e.to_day),
                 )
             case DelegationEnded() as e:
-                return replace(self, delegations=self.delegations.cut(e.delegation, e.to_day))
+                return replace(
+                    self, delegations=self.delegations.with_end_on(e.delegation, e.to_day)
+                )
             case _:
                 return self

@@ -67,7 +67,7 @@ _VIET = {
 }
 UNDECIDED = frozenset({ComplaintStage.RECEIVED, ComplaintStage.ACCEPTED})
 
-_SOMETHING_WRITTEN = "khiếu nại phải có đơn hoặc nội dung được ghi lại"
+_CONTENT_REQUIRED = "khiếu nại phải có đơn hoặc nội dung được ghi lại"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -98,7 +98,7 @@ class Complaint(
         return self.courses[-1].instance if self.courses else "FIRST"
 
     @property
-    def is_new(self) -> bool:
+    def awaits_acceptance(self) -> bool:
         """Return whether the complaint was received and still awaits acceptance or refusal."""
         return self.stage is ComplaintStage.RECEIVED
 
@@ -113,7 +113,7 @@ class Complaint(
         return self.stage in {ComplaintStage.DECIDED, ComplaintStage.SENT}
 
     @property
-    def is_first(self) -> bool:
+    def can_be_appealed(self) -> bool:
         """Return whether an appeal can follow: this is the first instance, and not withdrawn."""
         return self.instance == "FIRST" and self.stage is not ComplaintStage.WITHDRAWN
 
@@ -128,7 +128,7 @@ class Complaint(
 
         That is allowed once in each instance, while a decision is pending.
         """
-        return self.is_undecided and any(not last.complex_from for last in self.courses[-1:])
+        return self.is_undecided and bool(self.courses) and not self.courses[-1].complex_from
 
     # The complainant's commands
 
@@ -162,7 +162,7 @@ class Complaint(
             f"{viet_day(received_on)}",
             field="known_on",
         )
-        faults.check(content or document, _SOMETHING_WRITTEN, field="content")
+        faults.check(content or document, _CONTENT_REQUIRED, field="content")
         faults.refuse()
         return ComplaintReceived(
             matter=matter,
@@ -186,7 +186,7 @@ class Complaint(
         Refused if the appeal predates the complaint, or has neither content nor a document.
         """
         matter = self._require_matter("khiếu nại lần hai")
-        if not self.is_first:
+        if not self.can_be_appealed:
             raise WrongStage(
                 "đã khiếu nại lần hai; Luật Khiếu nại 2011 không có lần ba", under=None
             )
@@ -196,7 +196,7 @@ class Complaint(
             "khiếu nại lần hai nhận trước khiếu nại lần đầu",
             field="received_on",
         )
-        faults.check(content or document, _SOMETHING_WRITTEN, field="content")
+        faults.check(content or document, _CONTENT_REQUIRED, field="content")
         faults.refuse()
         return SecondComplaintReceived(
             matter=matter,
@@ -233,7 +233,7 @@ class Complaint(
         refusal.
         """
         matter = self._require_matter("thụ lý")
-        if not self.is_new:
+        if not self.awaits_acceptance:
             raise WrongStage("chỉ thụ lý khiếu nại đã nhận và chưa xử lý")
         return ComplaintAccepted(
             matter=matter, instance=self.instance, settled_by=settled_by, document=document
@@ -255,7 +255,7 @@ class Complaint(
         refusal, and Refused if the provision, the reason or the written notice is missing.
         """
         matter = self._require_matter("từ chối thụ lý")
-        if not self.is_new:
+        if not self.awaits_acceptance:
             raise WrongStage("chỉ từ chối thụ lý khiếu nại đã nhận và chưa xử lý")
         faults = Faults()
         faults.check(
@@ -263,10 +263,12 @@ class Complaint(
             "phải nêu trường hợp nào của Luật Khiếu nại 2011 Đ.11",
             field="provision",
         )
-        faults.basis(
+        faults.require_justification(
             reason, "không thụ lý phải nêu rõ lý do (Luật Khiếu nại 2011 Đ.27)", field="reason"
         )
-        notice = faults.basis(document, "không thụ lý phải có văn bản thông báo", field="document")
+        notice = faults.require_justification(
+            document, "không thụ lý phải có văn bản thông báo", field="document"
+        )
         faults.refuse()
         return ComplaintRefused(
             matter=matter,
@@ -296,7 +298,9 @@ class Complaint(
             raise WrongStage("đã ghi là vụ việc phức tạp")
         faults = Faults()
         is_defined_by_law = on >= COMPLEXITY_DEFINED_FROM
-        faults.basis(reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason")
+        faults.require_justification(
+            reason, "ghi vụ việc phức tạp phải nêu lý do trong hồ sơ", field="reason"
+        )
         faults.check(
             not is_defined_by_law or ground not in {None, "JUDGEMENT"},
             "từ ngày 01/07/2026 phải nêu căn cứ vụ việc phức tạp theo NĐ 155/2026/NĐ-CP",
@@ -352,8 +356,10 @@ class Complaint(
         """
         matter = self._require_undecided("giải quyết")
         faults = Faults()
-        faults.basis(reasons, "quyết định giải quyết khiếu nại phải nêu lý do", field="reasons")
-        paper = faults.basis(
+        faults.require_justification(
+            reasons, "quyết định giải quyết khiếu nại phải nêu lý do", field="reasons"
+        )
+        paper = faults.require_justification(
             document, "giải quyết khiếu nại phải bằng quyết định", field="document"
         )
         faults.refuse()
@@ -415,11 +421,11 @@ class Complaint(
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Apply one event and return the new state."""
-        state = self._moved(recorded)
+        state = self._after_except_matter(recorded)
         facts = recorded.facts
         return replace(state, matter=facts.matter) if isinstance(facts, ComplaintEvent) else state
 
-    def _moved(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one case per event
+    def _after_except_matter(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one case per event
         """Apply one event to every field except `matter`, which `after` sets."""
         match recorded.facts:
             case ComplaintReceived() as e:

@@ -2,7 +2,11 @@
 
 Every event repeats the complaint's subject (`ComplaintMatter`), so that it can be read alone and
 appears in the history of each unit involved. The commands, and the order in which the events can
-happen, are in `ledger.aggregates.complaint`.
+happen, are in `complaint.py`. `instance` is the round: first hearing or appeal.
+
+Class variables describe each event to generic code: the types that it `follows` in the stream, the
+events that it depends on (`rests_on`), the field with the date on which it `happened`, the fields
+that tell it from others of its type (`identity`), and the overwritable values that it `sets`.
 """
 
 from typing import Annotated
@@ -12,15 +16,15 @@ from ledger.aggregates.complaint.terms import (
     EFFECTS,
     FINDINGS,
     REFUSALS,
-    Complained,
-    ComplainedOf,
     ComplainingPerson,
     ComplainingUnit,
+    ComplaintFinding,
+    ComplaintText,
     ComplexFor,
+    ContestedDecisionAt,
     DialogueDay,
-    Discussed,
+    DialogueSummary,
     EffectOnDecision,
-    Found,
     KnownOn,
     Minutes,
     Participants,
@@ -33,7 +37,7 @@ from ledger.kernel.dependence import steps
 from ledger.kernel.events import ERASABLE, Event, StatedText
 from ledger.kernel.fields import STATED, Called
 from ledger.kernel.terms import Addressees, DecidedAt, Document, NotifiedOf, ReceivedOn, UnitCode
-from ledger.kernel.values import Value, as_per, viet_day
+from ledger.kernel.values import Value, citation_suffix, viet_day
 from ledger.rulebook.complaints import INSTANCES
 
 
@@ -47,7 +51,7 @@ class ComplaintMatter(Value):
     """
 
     unit: UnitCode
-    against: ComplainedOf
+    against: ContestedDecisionAt
     complainant: ComplainingUnit | None = None
 
     def words(self) -> str:
@@ -86,13 +90,13 @@ class ComplaintReceived(ComplaintEvent, topic="complaint.received.v1", called="n
     known_on: KnownOn
     document: Document | None = None
     person: Annotated[ComplainingPerson | None, ERASABLE] = None
-    content: Annotated[Complained | None, ERASABLE, STATED] = None
+    content: Annotated[ComplaintText | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         return (
             f"Nhận {self.matter.words()} ngày {viet_day(self.received_on)}; biết quyết định ngày "
-            f"{viet_day(self.known_on)}{as_per(self.document)}"
+            f"{viet_day(self.known_on)}{citation_suffix(self.document)}"
         )
 
 
@@ -112,7 +116,7 @@ class ComplaintAccepted(ComplaintEvent, topic="complaint.accepted.v1", called="t
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.settled_by} thụ lý giải quyết {INSTANCES[self.instance]} {self.matter.words()}"
-            f"{as_per(self.document)}"
+            f"{citation_suffix(self.document)}"
         )
 
 
@@ -136,7 +140,7 @@ class ComplaintRefused(ComplaintEvent, topic="complaint.refused.v1", called="kh�
         provision = f": {self.provision}" if self.provision else ""
         return (
             f"{self.settled_by} không thụ lý {INSTANCES[self.instance]} {self.matter.words()} vì "
-            f"{REFUSALS[self.ground]}{provision}{as_per(self.document)}"
+            f"{REFUSALS[self.ground]}{provision}{citation_suffix(self.document)}"
         )
 
 
@@ -164,7 +168,7 @@ class ComplexityDeclared(
         law = " (NĐ 155/2026/NĐ-CP)" if self.defined else ""
         return (
             f"Ghi vào hồ sơ: {self.matter.words()} là vụ việc phức tạp, {COMPLEXITIES[self.ground]}"
-            f"{law}{as_per(self.document)}"
+            f"{law}{citation_suffix(self.document)}"
         )
 
 
@@ -181,14 +185,14 @@ class DialogueHeld(ComplaintEvent, topic="complaint.dialogue-held.v1", called="�
     held_on: DialogueDay
     present: Participants = ()
     minutes: Minutes
-    content: Annotated[Discussed | None, ERASABLE, STATED] = None
+    content: Annotated[DialogueSummary | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         attendance = f", có {', '.join(self.present)}" if self.present else ""
         return (
             f"Đối thoại về {self.matter.words()} ngày {viet_day(self.held_on)}{attendance}"
-            f"{as_per(self.minutes)}"
+            f"{citation_suffix(self.minutes)}"
         )
 
 
@@ -205,7 +209,7 @@ class ComplaintDecided(
 
     instance: Round
     settled_by: SettledBy
-    found: Found
+    found: ComplaintFinding
     effect: EffectOnDecision
     document: Document
     reasons: StatedText = None
@@ -214,7 +218,7 @@ class ComplaintDecided(
         """Describe the event in plain Vietnamese."""
         return (
             f"{self.settled_by} giải quyết {INSTANCES[self.instance]} {self.matter.words()}: "
-            f"{FINDINGS[self.found]}, {EFFECTS[self.effect]}{as_per(self.document)}"
+            f"{FINDINGS[self.found]}, {EFFECTS[self.effect]}{citation_suffix(self.document)}"
         )
 
 
@@ -237,7 +241,7 @@ class ComplaintDecisionSent(
         """Describe the event in plain Vietnamese."""
         return (
             f"Gửi quyết định giải quyết (sự kiện số {self.told}) {self.matter.words()} tới "
-            f"{', '.join(self.addressees)}{as_per(self.document)}"
+            f"{', '.join(self.addressees)}{citation_suffix(self.document)}"
         )
 
 
@@ -254,7 +258,7 @@ class ComplaintWithdrawn(ComplaintEvent, topic="complaint.withdrawn.v1", called=
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Rút {self.matter.words()}{as_per(self.document)}"
+        return f"Rút {self.matter.words()}{citation_suffix(self.document)}"
 
 
 class SecondComplaintReceived(
@@ -271,12 +275,12 @@ class SecondComplaintReceived(
     received_on: ReceivedOn
     decided: DecidedAt | None = None
     document: Document | None = None
-    content: Annotated[Complained | None, ERASABLE, STATED] = None
+    content: Annotated[ComplaintText | None, ERASABLE, STATED] = None
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         after = f", sau quyết định lần đầu (sự kiện số {self.decided})" if self.decided else ""
         return (
             f"Nhận khiếu nại lần hai ngày {viet_day(self.received_on)}{after}: "
-            f"{self.matter.words()}{as_per(self.document)}"
+            f"{self.matter.words()}{citation_suffix(self.document)}"
         )

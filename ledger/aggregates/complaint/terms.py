@@ -1,4 +1,10 @@
-"""Field types and codes that the events and commands of a complaint (khiếu nại) share."""
+"""Field types and codes that the events and commands of a complaint (khiếu nại) share.
+
+A complaint contests an award decision under the Law on Complaints. It may be refused or declared
+complex, and ends with a finding (was the complaint right?) and an effect on the decision.
+`name_codes` registers the Vietnamese names of codes. `Called` gives a field's label, hint and
+example; `CodeOf` and `Topics` say which kinds of entity or event it may refer to.
+"""
 
 from typing import Annotated, Literal
 
@@ -43,7 +49,7 @@ EFFECTS: dict[Effect, str] = {
 }
 name_codes(Effect, EFFECTS)
 
-ComplainedOf = Annotated[
+ContestedDecisionAt = Annotated[
     Position,
     Called("Quyết định bị khiếu nại", "Số của sự kiện ghi quyết định khen thưởng đó.", 530),
     Topics("award.decided.v1"),
@@ -58,7 +64,7 @@ KnownOn = Annotated[
     PastDay,
     Called("Ngày biết quyết định", "Ngày người khiếu nại biết quyết định.", "2024-12-20"),
 ]
-Complained = Annotated[
+ComplaintText = Annotated[
     Text,
     Called(
         "Nội dung", "Tóm tắt điều khiếu nại.", "Đơn vị đề nghị xem lại việc không được khen thưởng."
@@ -82,11 +88,11 @@ Participants = Annotated[
     CodeOf("unit", "body"),
 ]
 Minutes = Annotated[DocumentRef, Called("Biên bản", "Biên bản buổi đối thoại.")]
-Discussed = Annotated[
+DialogueSummary = Annotated[
     Text,
     Called("Nội dung", "Tóm tắt nội dung đối thoại.", "Hai bên thống nhất đối chiếu lại số liệu."),
 ]
-Found = Annotated[Finding, Called("Kết luận", "Khiếu nại đúng, đúng một phần hay sai.")]
+ComplaintFinding = Annotated[Finding, Called("Kết luận", "Khiếu nại đúng, đúng một phần hay sai.")]
 EffectOnDecision = Annotated[
     Effect, Called("Hệ quả", "Quyết định bị khiếu nại được xử lý thế nào.")
 ]

@@ -19,7 +19,7 @@ from ledger.aggregates.conduct.events import (
     ShortcomingFound,
     ShortcomingWithdrawn,
 )
-from ledger.aggregates.conduct.grounds import counting
+from ledger.aggregates.conduct.grounds import cases_in_force
 from ledger.rulebook.regulation import SHORTCOMINGS
 
 __all__ = [
@@ -41,5 +41,5 @@ __all__ = [
     "RemediationCompleted",
     "ShortcomingFound",
     "ShortcomingWithdrawn",
-    "counting",
+    "cases_in_force",
 ]

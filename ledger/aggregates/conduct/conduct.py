@@ -50,14 +50,14 @@ from ledger.aggregates.conduct.grounds import (
     DEFERRAL,
     DOWNGRADE,
     EXCLUSION,
-    FLAG_PARTY_RATING,
-    PARTY_FACTS,
+    PARTY_CONDITION_CLAUSE,
+    PARTY_RATING_CLAUSE,
     Grounds,
-    paper,
     require_case,
+    require_paper,
 )
-from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
-from ledger.kernel.refusals import Faults, Refused, WrongStage, resting_on
+from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, ReviewSubject
+from ledger.kernel.refusals import Faults, Refused, WrongStage, require_document_and_reason
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.regulation import (
     DisciplineForm,
@@ -93,7 +93,7 @@ class Conduct(
 
         Raises Refused if `code` is already in use in this conduct record.
         """
-        self.check_new(code, DEFERRAL)
+        self.check_code_unused(code, DEFERRAL)
         return InspectionOpened(
             code=code,
             kind=kind,
@@ -121,7 +121,7 @@ class Conduct(
             kind=inspection.kind,
             body=inspection.body,
             outcome=outcome,
-            document=paper(document, "kết luận", DEFERRAL),
+            document=require_paper(document, "kết luận", DEFERRAL),
             conclusion=conclusion,
         )
 
@@ -143,7 +143,7 @@ class Conduct(
             code=code,
             kind=inspection.kind,
             body=inspection.body,
-            document=paper(document, "ghi nhận khắc phục xong", DEFERRAL),
+            document=require_paper(document, "ghi nhận khắc phục xong", DEFERRAL),
         )
 
     def approve_exception(
@@ -167,7 +167,9 @@ class Conduct(
             )
         if not inspection.may_be_excepted:
             raise WrongStage(f"{ground} đã được chấp thuận ngoại lệ", under=DEFERRAL, field="code")
-        basis, stated_reason = resting_on(document, reason, "chấp thuận ngoại lệ", DEFERRAL)
+        basis, stated_reason = require_document_and_reason(
+            document, reason, "chấp thuận ngoại lệ", DEFERRAL
+        )
         return DeferralExceptionApproved(
             ground=ground,
             kind=inspection.kind,
@@ -187,7 +189,9 @@ class Conduct(
         inspection = self.inspection(ground)
         if not inspection.exception:
             raise Refused(f"{ground} không có ngoại lệ đang hiệu lực", under=DEFERRAL, field="code")
-        basis, stated_reason = resting_on(document, reason, "rút chấp thuận ngoại lệ", DEFERRAL)
+        basis, stated_reason = require_document_and_reason(
+            document, reason, "rút chấp thuận ngoại lệ", DEFERRAL
+        )
         return DeferralExceptionRevoked(
             ground=ground,
             kind=inspection.kind,
@@ -220,7 +224,7 @@ class Conduct(
         """
         faults = Faults(EXCLUSION)
         with faults.at():
-            self.check_new(code, EXCLUSION)
+            self.check_code_unused(code, EXCLUSION)
         somebody = faults.require(
             person, "ghi nhận kỷ luật phải nêu mã người bị kỷ luật", field="person"
         )
@@ -230,7 +234,7 @@ class Conduct(
             field="offence_to",
         )
         faults.check(leader or not post, "chỉ nêu chức vụ của cán bộ lãnh đạo", field="post")
-        basis = faults.paper(document, "ghi nhận kỷ luật")
+        basis = faults.require_document(document, "ghi nhận kỷ luật")
         faults.refuse()
         return DisciplineRecorded(
             code=code,
@@ -254,7 +258,9 @@ class Conduct(
         discipline = require_case(self.disciplines, code, "kỷ luật", EXCLUSION)
         if discipline.withdrawn:
             raise WrongStage(f"kỷ luật {code} đã hủy", under=EXCLUSION, field="code")
-        basis, stated_reason = resting_on(document, reason, "hủy kỷ luật", EXCLUSION)
+        basis, stated_reason = require_document_and_reason(
+            document, reason, "hủy kỷ luật", EXCLUSION
+        )
         return DisciplineAnnulled(
             code=code,
             form=discipline.form,
@@ -278,11 +284,11 @@ class Conduct(
         """
         faults = Faults(EXCLUSION)
         with faults.at():
-            self.check_new(code, EXCLUSION)
+            self.check_code_unused(code, EXCLUSION)
         somebody = faults.require(
             person, "ghi nhận khởi tố, truy tố phải nêu mã người liên quan", field="person"
         )
-        basis = faults.paper(document, "ghi nhận khởi tố, truy tố")
+        basis = faults.require_document(document, "ghi nhận khởi tố, truy tố")
         faults.refuse()
         return ProsecutionRecorded(
             code=code,
@@ -299,26 +305,26 @@ class Conduct(
 
         Raises WrongStage if the case has ended or is already being prosecuted.
         """
-        prosecution = self.running(code)
+        prosecution = self.ongoing_prosecution(code)
         if not prosecution.is_investigated:
             raise WrongStage(f"vụ việc {code} đã truy tố", under=EXCLUSION, field="code")
         return ProsecutionAdvanced(
             code=code,
             before=prosecution.stage,
             after="PROSECUTED",
-            document=paper(document, "ghi nhận truy tố", EXCLUSION),
+            document=require_paper(document, "ghi nhận truy tố", EXCLUSION),
         )
 
     def end_prosecution(
         self, code: str, outcome: ProsecutionOutcome, *, document: DocumentRef | None
     ) -> ProsecutionEnded:
         """Record the outcome of a criminal case. If it resumes later, record it as a new case."""
-        prosecution = self.running(code)
+        prosecution = self.ongoing_prosecution(code)
         return ProsecutionEnded(
             code=code,
             stage=prosecution.stage,
             outcome=outcome,
-            document=paper(document, "ghi nhận kết thúc vụ việc", EXCLUSION),
+            document=require_paper(document, "ghi nhận kết thúc vụ việc", EXCLUSION),
         )
 
     def attribute(
@@ -329,13 +335,13 @@ class Conduct(
         The caller must also record the case in that unit's conduct record. Raises Refused if the
         case already counts against `unit`, or if the document or the reason is missing.
         """
-        case = require_case(self.of_persons, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
+        case = require_case(self.personal_cases, code, "kỷ luật, khởi tố, truy tố", EXCLUSION)
         current_unit = case.counts_for or self.unit
         act = "quyết định đơn vị chịu trách nhiệm"
         faults = Faults(EXCLUSION)
         faults.check(unit != current_unit, f"{code} đang tính cho {unit}", field="unit")
-        basis = faults.paper(document, act)
-        stated_reason = faults.reason(reason, act)
+        basis = faults.require_document(document, act)
+        stated_reason = faults.require_reason(reason, act)
         faults.refuse()
         return ConductAttributed(
             code=code,
@@ -361,16 +367,16 @@ class Conduct(
     ) -> ShortcomingFound:
         """Record the council's finding that the unit had a shortcoming, which lowers its award.
 
-        Several findings together lower an award by one level only. `ground` is the justification,
+        The regulation says by how much; several findings do not add up. `ground` is the reason,
         and `relies_on` lists the positions of the events used as evidence. If these include a
         reprimand that already cost points, `double_effect` lists the events that deducted them
         (R-20).
         """
         faults = Faults(DOWNGRADE)
         with faults.at():
-            self.check_new(code, DOWNGRADE)
+            self.check_code_unused(code, DOWNGRADE)
         faults.check(ground, "kết luận hạn chế, khuyết điểm phải nêu căn cứ", field="ground")
-        basis = faults.paper(document, "kết luận hạn chế, khuyết điểm")
+        basis = faults.require_document(document, "kết luận hạn chế, khuyết điểm")
         faults.refuse()
         return ShortcomingFound(
             code=code,
@@ -393,7 +399,9 @@ class Conduct(
         shortcoming = require_case(self.shortcomings, code, "hạn chế, khuyết điểm", DOWNGRADE)
         if shortcoming.withdrawn:
             raise WrongStage(f"kết luận {code} đã rút", under=DOWNGRADE, field="code")
-        basis, stated_reason = resting_on(document, reason, "rút kết luận", DOWNGRADE)
+        basis, stated_reason = require_document_and_reason(
+            document, reason, "rút kết luận", DOWNGRADE
+        )
         return ShortcomingWithdrawn(
             code=code,
             kind=shortcoming.kind,
@@ -410,18 +418,18 @@ class Conduct(
         document: DocumentRef | None,
         reason: str | None,
         meeting: str | None = None,
-        clause: str = FLAG_PARTY_RATING,
+        clause: str = PARTY_CONDITION_CLAUSE,
     ) -> ConditionReplacedByDecision:
         """Record that the council accepts another assessment in place of the unit's party rating.
 
         This is for a unit that cannot have the Party organisation rating that an award requires.
         `level` is the substitute rating, and `clause` the clause that sets the requirement.
         """
-        faults = Faults(FLAG_PARTY_RATING)
+        faults = Faults(PARTY_CONDITION_CLAUSE)
         with faults.at():
-            self.check_new(code, FLAG_PARTY_RATING)
-        basis = faults.paper(document, "thay điều kiện")
-        stated_reason = faults.reason(reason, "thay điều kiện")
+            self.check_code_unused(code, PARTY_CONDITION_CLAUSE)
+        basis = faults.require_document(document, "thay điều kiện")
+        stated_reason = faults.require_reason(reason, "thay điều kiện")
         faults.refuse()
         return ConditionReplacedByDecision(
             code=code,
@@ -437,11 +445,15 @@ class Conduct(
         self, code: str, *, document: DocumentRef | None, reason: str | None
     ) -> ConditionReplacementWithdrawn:
         """Record that the council no longer accepts a substitute for the unit's party rating."""
-        replacement = require_case(self.replacements, code, "thay điều kiện", FLAG_PARTY_RATING)
+        replacement = require_case(
+            self.replacements, code, "thay điều kiện", PARTY_CONDITION_CLAUSE
+        )
         if replacement.withdrawn:
-            raise WrongStage(f"quyết định {code} đã rút", under=FLAG_PARTY_RATING, field="code")
-        basis, stated_reason = resting_on(
-            document, reason, "rút quyết định thay điều kiện", FLAG_PARTY_RATING
+            raise WrongStage(
+                f"quyết định {code} đã rút", under=PARTY_CONDITION_CLAUSE, field="code"
+            )
+        basis, stated_reason = require_document_and_reason(
+            document, reason, "rút quyết định thay điều kiện", PARTY_CONDITION_CLAUSE
         )
         return ConditionReplacementWithdrawn(
             code=code,
@@ -469,10 +481,11 @@ class Conduct(
         for index, code in enumerate(applies):
             says = f"không có trường hợp {code}; quy định có: {choices}"
             faults.check(code in conditions, says, path=("applies", index))
-        if applies or any(
-            self.confirmed[code][0] for code in conditions.keys() & self.confirmed.keys()
-        ):
-            faults.reason(reason, "xác nhận đơn vị thuộc, hoặc không còn thuộc, một trường hợp")
+        applied_before = {code for code, (answer, _) in self.confirmed.items() if answer}
+        if applies or applied_before & conditions.keys():
+            faults.require_reason(
+                reason, "xác nhận đơn vị thuộc, hoặc không còn thuộc, một trường hợp"
+            )
         faults.refuse()
         answers = (
             ConditionAnswer(condition=code, name=name, applies=code in applies)
@@ -483,7 +496,7 @@ class Conduct(
     def record_deep_review(
         self,
         code: str,
-        reviewed: Reviewed,
+        reviewed: ReviewSubject,
         *,
         as_of: date,
         document: DocumentRef | None,
@@ -495,11 +508,11 @@ class Conduct(
         It is for information only, and does not affect awards. `result` and `document` are
         required.
         """
-        faults = Faults(PARTY_FACTS)
+        faults = Faults(PARTY_RATING_CLAUSE)
         with faults.at():
-            self.check_new(code, PARTY_FACTS)
+            self.check_code_unused(code, PARTY_RATING_CLAUSE)
         faults.check(result, "kiểm điểm sâu phải nêu kết quả", field="result")
-        basis = faults.paper(document, "kết quả kiểm điểm sâu")
+        basis = faults.require_document(document, "kết quả kiểm điểm sâu")
         faults.refuse()
         return DeepReviewRecorded(
             code=code,

@@ -2,6 +2,24 @@
 
 See `conduct.py` for their order and for the commands. Each case, such as an inspection, has a code
 that is unique in the stream. Later events refer to that code and repeat the case's key details.
+
+`about` is the regulation's subject that covers an event; `called` and `Called` give Vietnamese
+labels. "R-21" numbers one of our interpretations of the regulation. Class variables tell generic
+code, such as corrections, how to treat an event:
+
+* `identity`: the fields that identify its case. `happened`: the field with its date.
+* `follows`: the event types that must come first.
+* `sets`: values that a later event can overwrite. `Sets("attribution", of="code", to="after")`
+  reads: it sets the attribution of the case in its field `code` to the value of its field `after`.
+* `rests_on`: earlier events that it depends on. Voiding one that is named by `needs` or `steps`
+  voids this event too; with `mentions` it is only reported.
+* `nature`: a DECISION is neither voided nor changed when another event is corrected.
+* `as_known`: fields that record what was known at the time, and so survive any correction.
+* `asked_as`: pairs of a field and the command's parameter for it, where their names differ.
+
+In the Vietnamese texts, «theo …» cites the source document by its `printed` title, and «Hội đồng»
+is the council. `body` is the organisation that inspects. `Erasable` and `Stated` fields can be
+erased later.
 """
 
 from typing import Annotated, Any
@@ -43,7 +61,7 @@ from ledger.kernel.terms import (
     Person,
     Subject,
 )
-from ledger.kernel.values import Code, Position, Text, Value, as_per, viet_day
+from ledger.kernel.values import Code, Position, Text, Value, citation_suffix, viet_day
 from ledger.rulebook.regulation import (
     DISCIPLINES,
     PARTY_LEVELS,
@@ -61,7 +79,7 @@ from ledger.rulebook.regulation import (
 
 def _units(*units: str | None) -> tuple[str, ...]:
     """Return the given unit codes in order, without blanks or duplicates."""
-    return tuple(dict.fromkeys(u for u in units if u))
+    return tuple(dict.fromkeys(unit for unit in units if unit))
 
 
 class InspectionOpened(
@@ -90,19 +108,23 @@ class InspectionOpened(
         signs = "có" if self.signs_of_violation else "không có"
         return (
             f"{self.body} bắt đầu {INSPECTIONS[self.kind]} từ {viet_day(self.opened_on)} "
-            f"({self.code}), {signs} dấu hiệu vi phạm{as_per(self.document)}"
+            f"({self.code}), {signs} dấu hiệu vi phạm{citation_suffix(self.document)}"
         )
 
 
-_CASE = needs(
+_NEEDS_CASE = needs(
     "conduct.condition-replaced",
     "conduct.deep-review-recorded",
     "conduct.discipline-recorded",
     "conduct.inspection-opened",
     "conduct.prosecution-recorded",
     "conduct.shortcoming-found",
-    why="về việc ghi tại sự kiện số {}",
+    why="về việc ghi tại sự kiện số {}",  # "about the case recorded in event {}"
 )
+"""Depends on the event that opened the case with the same `code`, whatever kind of case it is."""
+
+_SAME_INSPECTION = (("ground", "code"),)
+"""Pairs an exception's `ground` (for deferring awards) with the `code` of its inspection."""
 
 
 class InspectionConcluded(
@@ -116,7 +138,7 @@ class InspectionConcluded(
     follows = (InspectionOpened,)
     identity = ("code",)
     sets = ()
-    rests_on = (_CASE,)
+    rests_on = (_NEEDS_CASE,)
     asked_as = (("code", "inspection"),)
 
     code: FactCode
@@ -145,7 +167,7 @@ class RemediationCompleted(
     sets = ()
     rests_on = (
         needs(InspectionConcluded, why="khắc phục kết luận tại sự kiện số {}"),
-        _CASE,
+        _NEEDS_CASE,
         *steps(*follows),
     )
     asked_as = (("code", "inspection"),)
@@ -174,8 +196,8 @@ class DeferralExceptionApproved(
     identity = ("ground",)
     sets = (Sets("exception", of="ground"),)
     rests_on = (
-        _CASE._replace(same=(("ground", "code"),)),
-        mentions(InspectionConcluded, same=(("ground", "code"),)),
+        _NEEDS_CASE._replace(matching_fields=_SAME_INSPECTION),
+        mentions(InspectionConcluded, same=_SAME_INSPECTION),
     )
     asked_as = (("ground", "inspection"),)
 
@@ -248,17 +270,24 @@ class DisciplineRecorded(
     post: LeadingPost | None = None
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        offender = "cán bộ lãnh đạo" if self.leader else "người không giữ chức vụ lãnh đạo"
-        offender = POSTS[self.post] if self.post else offender
+        """Describe in Vietnamese the measure, the offender's rank, the document and the offence."""
+        return (
+            f"Ghi nhận kỷ luật {DISCIPLINES[self.form]} đối với {self._describe_offender()} "
+            f"({self.code}), theo {self.document.printed}{self._describe_offence()}"
+        )
+
+    def _describe_offender(self) -> str:
+        """Name the offender's post if it is known, or else say whether they are a leader."""
+        if self.post:
+            return POSTS[self.post]
+        return "cán bộ lãnh đạo" if self.leader else "người không giữ chức vụ lãnh đạo"
+
+    def _describe_offence(self) -> str:
+        """Return "; offence from … to … at …" with the parts that are known, or "" if none is."""
         since = f" từ {viet_day(self.offence_from)}" if self.offence_from else ""
         until = f" đến {viet_day(self.offence_to)}" if self.offence_to else ""
         at_unit = f" tại {self.offence_unit}" if self.offence_unit else ""
-        offence = f"; vi phạm{since}{until}{at_unit}" if since or until or at_unit else ""
-        return (
-            f"Ghi nhận kỷ luật {DISCIPLINES[self.form]} đối với {offender} ({self.code}), "
-            f"theo {self.document.printed}{offence}"
-        )
+        return f"; vi phạm{since}{until}{at_unit}" if since or until or at_unit else ""
 
     def concerns(self) -> tuple[str, ...]:
         """Return the code of the unit where the offence happened, if one is named."""
@@ -276,7 +305,7 @@ class DisciplineAnnulled(
     follows = (DisciplineRecorded,)
     identity = ("code",)
     sets = ()
-    rests_on = (_CASE,)
+    rests_on = (_NEEDS_CASE,)
     asked_as = (("code", "discipline"),)
 
     code: FactCode
@@ -331,7 +360,7 @@ class ProsecutionAdvanced(
     follows = (ProsecutionRecorded,)
     identity = ("code",)
     sets = ()
-    rests_on = (_CASE,)
+    rests_on = (_NEEDS_CASE,)
     asked_as = (("code", "prosecution"),)
 
     code: FactCode
@@ -355,7 +384,7 @@ class ProsecutionEnded(
     follows = (ProsecutionRecorded, ProsecutionAdvanced)
     identity = ("code",)
     sets = ()
-    rests_on = (_CASE,)
+    rests_on = (_NEEDS_CASE,)
     asked_as = (("code", "prosecution"),)
 
     code: FactCode
@@ -381,7 +410,9 @@ class ConductAttributed(
 
     identity = ("code",)
     sets = (Sets("attribution", of="code", to="after"),)
-    rests_on = (_CASE, _CASE._replace(is_needed=False))
+    # One command records the decision in every conduct record that has the case. Only its first
+    # event needs the case, so the second rule gets the others reported if their case is voided.
+    rests_on = (_NEEDS_CASE, _NEEDS_CASE._replace(is_needed=False))
     nature = "DECISION"
     asked_as = (("after", "to"),)
 
@@ -434,16 +465,17 @@ class ShortcomingFound(
     ground: Stated[GroundText] = None
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
+        """Describe in Vietnamese the finding, its evidence, and earlier deductions for it."""
         when = f" ngày {viet_day(self.occurred_on)}" if self.occurred_on else ""
-        positions = ", ".join(str(p) for p in self.relies_on)
-        evidence = f"; căn cứ sự kiện số {positions}" if positions else ""
+        evidence = double_penalty = ""
+        if self.relies_on:
+            evidence = f"; căn cứ sự kiện số {', '.join(map(str, self.relies_on))}"
         if self.double_effect:
-            deductions = ", ".join(str(p) for p in self.double_effect)
-            evidence += f"; cùng sự việc đã bị trừ điểm tại sự kiện số {deductions}"
+            deductions = ", ".join(map(str, self.double_effect))
+            double_penalty = f"; cùng sự việc đã bị trừ điểm tại sự kiện số {deductions}"
         return (
             f"Hội đồng kết luận đơn vị có {SHORTCOMINGS[self.kind]}{when} ({self.code}), "
-            f"theo {self.document.printed}{evidence}"
+            f"theo {self.document.printed}{evidence}{double_penalty}"
         )
 
 
@@ -458,7 +490,7 @@ class ShortcomingWithdrawn(
     follows = (ShortcomingFound,)
     identity = ("code",)
     sets = ()
-    rests_on = (_CASE,)
+    rests_on = (_NEEDS_CASE,)
     asked_as = (("code", "shortcoming"),)
 
     code: FactCode
@@ -510,7 +542,9 @@ class ConditionReplacedByDecision(
     """The council accepted another assessment for a party rating that a unit cannot have (R-18)."""
 
     identity = ("code",)
-    sets = (Sets("replacement", to="level", until="conduct.condition-replacement-withdrawn.v1"),)
+    sets = (
+        Sets("replacement", to="level", cancelled_by="conduct.condition-replacement-withdrawn.v1"),
+    )
     rests_on = (AT_ITS_MEETING,)
     nature = "DECISION"
 
@@ -542,7 +576,7 @@ class ConditionReplacementWithdrawn(
     follows = (ConditionReplacedByDecision,)
     identity = ("code",)
     sets = ()
-    rests_on = (_CASE,)
+    rests_on = (_NEEDS_CASE,)
     asked_as = (("code", "replacement"),)
 
     code: FactCode
@@ -585,15 +619,19 @@ class ConditionsConfirmed(
     document: Document | None = None
     reason: StatedText = None
 
-    def asked(self) -> dict[str, Any]:
+    def command_arguments(self) -> dict[str, Any]:
         """Reconstruct the command's arguments, including the codes of the conditions that apply."""
-        return super().asked() | {"applies": tuple(a.condition for a in self.answers if a.applies)}
+        return super().command_arguments() | {
+            "applies": tuple(answer.condition for answer in self.answers if answer.applies)
+        }
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        parts = [
-            f"{verb} trường hợp {', '.join(names)}"
-            for applies, verb in ((True, "thuộc"), (False, "không thuộc"))
-            if (names := [f"«{row.name}»" for row in self.answers if row.applies is applies])
-        ]
-        return f"Xác nhận đơn vị {'; '.join(parts)}{as_per(self.document)}"
+        """List in Vietnamese the conditions that apply to the unit, then those that do not."""
+        applicable = [f"«{answer.name}»" for answer in self.answers if answer.applies]
+        inapplicable = [f"«{answer.name}»" for answer in self.answers if not answer.applies]
+        parts = []
+        if applicable:
+            parts.append(f"thuộc trường hợp {', '.join(applicable)}")
+        if inapplicable:
+            parts.append(f"không thuộc trường hợp {', '.join(inapplicable)}")
+        return f"Xác nhận đơn vị {'; '.join(parts)}{citation_suffix(self.document)}"

@@ -1,4 +1,4 @@
-"""The state of a conduct record, and its fold.
+"""The state and the fold of a conduct record: the cases that bear on one unit's awards.
 
 To decide on a unit's awards, the rulebook needs the current status of each case: an inspection, a
 disciplinary measure, a prosecution and so on. Such a case is called a ground (căn cứ).
@@ -31,7 +31,7 @@ from ledger.aggregates.conduct.events import (
     ShortcomingFound,
     ShortcomingWithdrawn,
 )
-from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, Reviewed
+from ledger.aggregates.conduct.terms import InspectionKind, Outcome, Post, ReviewSubject
 from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
@@ -45,12 +45,12 @@ from ledger.rulebook.regulation import (
     ShortcomingKind,
 )
 
-FLAG_PARTY_RATING = clause_about("party.condition")
+PARTY_CONDITION_CLAUSE = clause_about("party.condition")
 DOWNGRADE = clause_about("award.lower")
 DEFERRAL = clause_about("award.defer")
 EXCLUSION = clause_about("conduct.exclude")
 CONDITIONS = clause_about("award.conditions")
-PARTY_FACTS = clause_about("party.rating")
+PARTY_RATING_CLAUSE = clause_about("party.rating")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -137,7 +137,7 @@ class ShortcomingState(Ground):
 class DeepReview(Ground):
     """The result of an in-depth review."""
 
-    reviewed: Reviewed
+    reviewed: ReviewSubject
     as_of: date
 
 
@@ -187,13 +187,13 @@ class Grounds(State):
         )
 
     @property
-    def of_persons(self) -> Mapping[str, Ground]:
+    def personal_cases(self) -> Mapping[str, Ground]:
         """Return the disciplines and prosecutions: the cases attributable to another unit."""
         return {**self.disciplines, **self.prosecutions}
 
     # Guards and helpers for the commands
 
-    def check_new(self, code: str, clause: str) -> None:
+    def check_code_unused(self, code: str, clause: str) -> None:
         """Raise Refused, citing the clause `clause`, if another case already has this code."""
         if code in self.codes:
             raise Refused(f"mã {code} đã dùng cho một việc khác", under=clause, field="code")
@@ -202,7 +202,7 @@ class Grounds(State):
         """Return the inspection with this code. Raises Refused if there is none."""
         return require_case(self.inspections, code, "cuộc thanh tra, kiểm tra", DEFERRAL)
 
-    def running(self, code: str) -> ProsecutionState:
+    def ongoing_prosecution(self, code: str) -> ProsecutionState:
         """Return the ongoing criminal case with this code.
 
         Raises Refused if there is no such case, and WrongStage if it has ended.
@@ -322,7 +322,7 @@ class Grounds(State):
         return replace(self, inspections=update_case(self.inspections, code, position, **changes))
 
 
-def counting[G: Ground](grounds: Mapping[str, G]) -> tuple[G, ...]:
+def cases_in_force[G: Ground](grounds: Mapping[str, G]) -> tuple[G, ...]:
     """Return the cases not withdrawn or attributed to another unit, in recording order."""
     return tuple(g for g in grounds.values() if g.counts)
 
@@ -354,7 +354,7 @@ def update_case[G: Ground](
     return {**grounds, code: replace(ground, positions=positions, **changes)}
 
 
-def paper(document: DocumentRef | None, act: str, under: str) -> DocumentRef:
+def require_paper(document: DocumentRef | None, act: str, under: str) -> DocumentRef:
     """Return a required supporting document, or raise Unjustified if it is missing.
 
     The error names the command (`act`, in Vietnamese) and cites the clause `under`.

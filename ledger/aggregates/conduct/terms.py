@@ -1,4 +1,8 @@
-"""Field types shared by conduct events and requests, with their Vietnamese labels."""
+"""Field types shared by conduct events and requests, with their Vietnamese labels.
+
+A unit's conduct record holds its inspections, disciplinary measures, prosecutions and the like.
+`Called` gives a field's label, hint and example; `name_codes` registers the names of codes.
+"""
 
 from typing import Annotated, Literal
 
@@ -84,15 +88,15 @@ GroundText = Annotated[
     Called("Căn cứ", "Căn cứ của kết luận này.", "Để chậm trễ kéo dài khi giải quyết hồ sơ."),
 ]
 
-Reviewed = Literal["ORGANISATION", "MEMBER"]
+ReviewSubject = Literal["ORGANISATION", "MEMBER"]
 """The subject of an in-depth review: the unit's Party organisation, or one Party member."""
-REVIEWED: dict[Reviewed, str] = {
+REVIEWED: dict[ReviewSubject, str] = {
     "ORGANISATION": "tổ chức đảng của đơn vị",
     "MEMBER": "đảng viên của đơn vị",
 }
-name_codes(Reviewed, REVIEWED)
+name_codes(ReviewSubject, REVIEWED)
 WhoReviewed = Annotated[
-    Reviewed, Called("Đối tượng kiểm điểm", "Kiểm điểm tổ chức đảng hay đảng viên.")
+    ReviewSubject, Called("Đối tượng kiểm điểm", "Kiểm điểm tổ chức đảng hay đảng viên.")
 ]
 ReviewResult = Annotated[
     Text, Called("Kết quả", "Tóm tắt kết quả kiểm điểm.", "Đã kiểm điểm, không phải xử lý.")

@@ -22,7 +22,7 @@ from ledger.kernel.terms import (
     Scorer,
     UnitCode,
 )
-from ledger.kernel.values import Code, Points, Text, Value, as_per, viet
+from ledger.kernel.values import Code, Points, Text, Value, citation_suffix, viet
 from ledger.rulebook.formulas import LeafType, Rule
 from ledger.rulebook.scale import Scale
 from ledger.rulebook.tariffs import TARIFF_LINE
@@ -193,12 +193,13 @@ class CriteriaSetIssued(
     assumed: Assumed = None
 
     @property
-    def called_in_short(self) -> str:
+    def short_label(self) -> str:
         """Return a short Vietnamese label, which distinguishes carrying over from issuing."""
         return "dùng tiếp bộ tiêu chí" if self.origin and self.origin.issuer else self.viet_name
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
+        # `TARIFF_LINE` is the row that a regulation adds for its standard deductions.
         leaves = sum(1 for row in self.criteria if row.type is not None and row.code != TARIFF_LINE)
         place = "trong" if self.bonus_inside else "ngoài"
         units = f"cho {', '.join(self.units)}" if self.units else "cho mọi đơn vị"
@@ -219,7 +220,7 @@ class CriteriaSetIssued(
         return (
             f"{opening} {units}: {leaves} tiêu chí{tariff_note}, "
             f"điểm chuẩn {viet(self.base_total)}, điểm thưởng {viet(self.bonus_total)} "
-            f"({place} thang điểm); {exemptions}{source}{as_per(self.document)}"
+            f"({place} thang điểm); {exemptions}{source}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -227,7 +228,7 @@ class CriteriaSetIssued(
         return self.units
 
 
-_ISSUED = needs(CriteriaSetIssued, why="về bộ tiêu chí ban hành tại sự kiện số {}")
+_NEEDS_ISSUE = needs(CriteriaSetIssued, why="về bộ tiêu chí ban hành tại sự kiện số {}")
 
 
 class CriteriaSetReported(
@@ -238,7 +239,7 @@ class CriteriaSetReported(
     follows = (CriteriaSetIssued,)
     identity = ("version",)
     sets = ()
-    rests_on = (_ISSUED,)
+    rests_on = (_NEEDS_ISSUE,)
 
     version: SetVersion
     to: ReportedTo
@@ -247,7 +248,10 @@ class CriteriaSetReported(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         addressees = ", ".join(COUNCIL_OR_DISTRICT[addressee] for addressee in self.to)
-        return f"Báo cáo bộ tiêu chí lần {self.version} với {addressees}{as_per(self.document)}"
+        return (
+            f"Báo cáo bộ tiêu chí lần {self.version} với {addressees}"
+            f"{citation_suffix(self.document)}"
+        )
 
 
 class CriterionMarkedNotApplicable(
@@ -261,7 +265,7 @@ class CriterionMarkedNotApplicable(
     follows = (CriteriaSetIssued,)
     identity = ("version", "unit", "criterion")
     sets = ()
-    rests_on = (_ISSUED,)
+    rests_on = (_NEEDS_ISSUE,)
 
     version: SetVersion
     unit: UnitCode

@@ -1,7 +1,24 @@
 """Events of a dispute (ý kiến khác nhau), and the value objects inside them.
 
-See `dispute.py` for their order and for the commands. Every event repeats what is disputed (the
-`DisputeMatter`), so that it can be read alone and appears in the history of each unit involved.
+A unit contests a result in its cluster; if the cluster cannot agree, the council decides. Each
+reopening starts a new round. See `dispute.py` for the order of events and for the commands. Every
+event repeats what is disputed (the `DisputeMatter`), so that it can be read alone and appears in
+the history of each unit involved.
+
+`about` is the regulation's subject that covers an event; `called` and `Called` give Vietnamese
+labels. Class variables tell generic code, such as corrections, how to treat an event:
+
+* `identity`: the fields that tell such events in one stream apart. `begins`: it opens the stream.
+* `follows`: the event types that must come first.
+* `sets`: values that a later event can overwrite: a party's "offer" of points, the "hearing"
+  (whether the dispute is before the council) and its "ending". `of` names the field that says whose
+  value it is, and `to` the fields that hold it.
+* `rests_on`: earlier events that it depends on. Voiding one that is named by `needs` or `steps`
+  voids this event too; with `cites` it is only reported.
+* `nature`: a DECISION is neither voided nor changed when another event is corrected.
+* `settles`: changing the event's basis later counts as an override.
+* `as_known`: fields that record what was known at the time, and so survive any correction.
+* `asked_as`: pairs of a field and the command's parameter for it, where their names differ.
 """
 
 from typing import Annotated, Literal
@@ -50,8 +67,8 @@ from ledger.kernel.terms import (
     PointsBefore,
     UnitCode,
 )
-from ledger.kernel.values import Code, Value, as_per, viet, viet_day
-from ledger.rulebook.ballots import counts_said
+from ledger.kernel.values import Code, Value, citation_suffix, meeting_suffix, viet, viet_day
+from ledger.rulebook.ballots import describe_vote_counts
 from ledger.rulebook.leadership import VIET_LEADS, LeadingRole
 from ledger.rulebook.regulation import NominatedLevel
 
@@ -75,26 +92,36 @@ class DisputeMatter(Value):
     @property
     def parties(self) -> tuple[str, ...]:
         """Return the codes of the unit that raised the dispute and the units it is about."""
-        return tuple(dict.fromkeys(u for u in (self.raised_by, self.unit, self.instead) if u))
+        return tuple(dict.fromkeys(filter(None, (self.raised_by, self.unit, self.instead))))
 
     @property
     def subject(self) -> str:
         """Return a short Vietnamese label for what is disputed, without naming the units."""
-        if self.role:
+        if self.role:  # "<head or deputy> for the year …"
             return f"{VIET_LEADS[self.role]} năm {self.for_season}"
-        line = {"SCORE": f" tiêu chí {self.criterion}", "CRITERION": f" {self.criterion}"}
-        return KINDS[self.kind].name + line.get(self.kind, "")
+        kind_name = KINDS[self.kind].name
+        if self.kind == "SCORE":  # "points of criterion …"
+            return f"{kind_name} tiêu chí {self.criterion}"
+        if self.kind == "CRITERION":  # This kind's name already ends in the word "criterion".
+            return f"{kind_name} {self.criterion}"
+        return kind_name
 
     def words(self) -> str:
         """Describe the dispute in Vietnamese: who raised it, and about what."""
-        target = f" của {self.unit}" if self.unit and self.kind != "CRITERION" else ""
-        if self.kind == "RANKING":
-            target = target or " trong cụm, khối"
-        elif self.instead and self.unit:
-            target = f" (đề nghị {self.instead} thay {self.unit})"
-        elif self.instead or self.level:
-            target = f" (đề nghị {self.instead})" if self.instead else f" {self.unit}"
-        return f"ý kiến khác nhau của {self.raised_by} về {self.subject}{target}"
+        return f"ý kiến khác nhau của {self.raised_by} về {self.subject}{self._units_suffix()}"
+
+    def _units_suffix(self) -> str:
+        """Return the words after `subject` that name the units which the dispute is about."""
+        if self.kind == "RANKING":  # "of <unit>", or "in the cluster"
+            return f" của {self.unit}" if self.unit else " trong cụm, khối"
+        if self.instead and self.unit:  # "(proposes … in place of …)"
+            return f" (đề nghị {self.instead} thay {self.unit})"
+        if self.instead:
+            return f" (đề nghị {self.instead})"
+        if self.level:  # "nominating <unit>"
+            return f" {self.unit}"
+        # A criterion's meaning belongs to no single unit.
+        return f" của {self.unit}" if self.unit and self.kind != "CRITERION" else ""
 
 
 class Effect(Value):
@@ -105,6 +132,18 @@ class Effect(Value):
     before: PointsBefore | None = None
     after: PointsAfter
     itemises: Itemises = None
+
+
+def _describe_effect(effect: Effect) -> str:
+    """Describe in Vietnamese a change of points: "<unit> criterion … from … to … points".
+
+    An effect that `itemises` was already counted in the points given to its group as a whole.
+    """
+    already_counted = " (đã tính trong điểm chưa chia theo tiêu chí)" if effect.itemises else ""
+    return (
+        f"{effect.unit} tiêu chí {effect.criterion} "
+        f"từ {viet(effect.before)} thành {viet(effect.after)} điểm{already_counted}"
+    )
 
 
 class Ballot(Value):
@@ -135,18 +174,19 @@ class Ballot(Value):
         return self.votes_for + (self.votes_against or 0) + (self.abstained or 0)
 
     @property
-    def most_votes(self) -> int:
+    def max_possible_votes(self) -> int:
         """Return the number of votes cast, or of all members if only votes in favour are known."""
-        return self.members if self.votes_against is self.abstained is None else self.votes
+        only_favour_is_known = self.votes_against is None and self.abstained is None
+        return self.members if only_favour_is_known else self.votes
 
     @property
-    def carried(self) -> bool:
+    def has_passed(self) -> bool:
         """Return whether the motion passed: over half of all members, present or not, voted yes."""
         return 2 * self.votes_for > self.members
 
     def words(self) -> str:
         """Describe the vote counts in plain Vietnamese."""
-        return counts_said(
+        return describe_vote_counts(
             {
                 "{} đồng ý": self.votes_for,
                 "{} không đồng ý": self.votes_against,
@@ -206,18 +246,19 @@ class DisagreementRaised(
     reason: StatedText = None
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        figure = f": hiện {viet(self.figure)} điểm" if self.figure is not None else ""
+        """Describe in Vietnamese the dispute, the contested event, and both sides' points."""
+        current_points = f": hiện {viet(self.figure)} điểm" if self.figure is not None else ""
         claim = f", đề nghị {viet(self.claimed)} điểm" if self.claimed is not None else ""
-        event = f" (sự kiện số {self.disputed})" if self.disputed else ""
-        return f"Nêu {self.matter.words()}{event}{figure}{claim}"
+        contested_event = f" (sự kiện số {self.disputed})" if self.disputed else ""
+        return f"Nêu {self.matter.words()}{contested_event}{current_points}{claim}"
 
 
-IN_ITS_ROUND = needs(
+RESTS_ON_ROUND = needs(
     DisagreementRaised,
     "dispute.disagreement-reopened",
     why="về ý kiến khác nhau nêu, mở lại tại sự kiện số {}",
 )
+"""Depends on the event that began the current round, by raising or reopening the dispute."""
 
 
 class PositionStated(
@@ -231,7 +272,7 @@ class PositionStated(
     follows = (DisagreementRaised,)
     identity = ("stated_by",)
     sets = (Sets("offer", of="stated_by", to="points"),)
-    rests_on = (IN_ITS_ROUND, *steps(*follows))
+    rests_on = (RESTS_ON_ROUND, *steps(*follows))
 
     stated_by: Annotated[Code, Called("Nơi trình bày"), CodeOf("unit", "body", "council")]
     documents: Documents = ()
@@ -262,7 +303,7 @@ class DisagreementSettled(
     follows = (DisagreementRaised,)
     identity = ()
     sets = (Sets("ending"),)
-    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
+    rests_on = (AT_ITS_MEETING, RESTS_ON_ROUND, *steps(*follows))
 
     meeting: MeetingNamed | None = None
     points: SettledPoints | None = None
@@ -271,7 +312,7 @@ class DisagreementSettled(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = meeting_suffix(self.meeting)
         points = "" if self.points is None else f", tính {viet(self.points)} điểm"
         return f"Thống nhất được trong cụm, khối{at_meeting}: {self.matter.words()}{points}"
 
@@ -287,14 +328,14 @@ class DisagreementWithdrawn(
     follows = (DisagreementRaised,)
     identity = ()
     sets = (Sets("ending"),)
-    rests_on = (IN_ITS_ROUND, *steps(*follows))
+    rests_on = (RESTS_ON_ROUND, *steps(*follows))
 
     document: Document | None = None
     reason: StatedText = None
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Rút {self.matter.words()}{as_per(self.document)}"
+        return f"Rút {self.matter.words()}{citation_suffix(self.document)}"
 
 
 class OpinionReserved(
@@ -308,7 +349,7 @@ class OpinionReserved(
     follows = (DisagreementRaised,)
     identity = ("unit",)
     sets = ()
-    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
+    rests_on = (AT_ITS_MEETING, RESTS_ON_ROUND, *steps(*follows))
 
     unit: UnitCode
     meeting: MeetingNamed | None = None
@@ -316,7 +357,7 @@ class OpinionReserved(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        at_meeting = f" tại cuộc họp {self.meeting.rpartition('/')[2]}" if self.meeting else ""
+        at_meeting = meeting_suffix(self.meeting)
         return f"{self.unit} bảo lưu ý kiến{at_meeting} đối với {self.matter.words()}"
 
     def concerns(self) -> tuple[str, ...]:
@@ -335,8 +376,8 @@ class DisagreementEscalated(
     settles = True
     follows = (DisagreementRaised,)
     identity = ()
-    sets = (Sets("hearing", by_paper=False),)
-    rests_on = (IN_ITS_ROUND, *steps(*follows))
+    sets = (Sets("hearing", is_dated_by_document=False),)
+    rests_on = (RESTS_ON_ROUND, *steps(*follows))
 
     escalated_by: Annotated[Code, Called("Nơi báo cáo")]
     escalated_by_role: Annotated[Escalator, Called("Vai trò của nơi báo cáo")]
@@ -346,7 +387,9 @@ class DisagreementEscalated(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        matter = f"{self.matter.words()}{as_per(self.document)}{_conflict_note(self.conflict)}"
+        matter = (
+            f"{self.matter.words()}{citation_suffix(self.document)}{_conflict_note(self.conflict)}"
+        )
         if self.escalated_by_role == "HEAD":
             return f"Cụm trưởng, khối trưởng báo cáo Hội đồng quyết định {matter}"
         return f"Thường trực Hội đồng ghi nhận việc xin ý kiến Hội đồng {matter}"
@@ -366,7 +409,7 @@ class DisagreementSentBack(
     follows = (DisagreementRaised, DisagreementEscalated)
     identity = ()
     sets = (Sets("hearing"),)
-    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(*follows))
+    rests_on = (AT_ITS_MEETING, RESTS_ON_ROUND, *steps(*follows))
 
     due: ReportBy
     meeting: MeetingNamed | None = None
@@ -407,7 +450,7 @@ class CouncilDecisionIssued(
     rests_on = (
         AT_ITS_MEETING,
         needs(DisagreementEscalated, why="trả lời báo cáo xin ý kiến tại sự kiện số {}"),
-        IN_ITS_ROUND,
+        RESTS_ON_ROUND,
         *steps(*follows),
     )
     nature = "DECISION"
@@ -430,27 +473,32 @@ class CouncilDecisionIssued(
     dissent: Annotated[Dissent | None, ERASABLE] = None
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
-        changes = "; ".join(
-            f"{effect.unit} tiêu chí {effect.criterion} "
-            f"từ {viet(effect.before)} thành {viet(effect.after)} điểm"
-            + (" (đã tính trong điểm chưa chia theo tiêu chí)" if effect.itemises else "")
-            for effect in self.effects
-        )
-        changes = changes or (f"chọn {self.chosen}" if self.chosen else "")
+        """Describe in Vietnamese the outcome, what it changes, the vote, and who must act next."""
         ballot = f"; biểu quyết {self.ballot.words()}" if self.ballot else ""
-        task = "thực hiện quyết định" if self.matter.level else "xem xét lại"
-        task = "xem xét lại việc khen thưởng" if self.applies_fact else task
+        referral = f"; đề nghị {self.referred_to} {self._task()}" if self.referred_to else ""
         return (
             f"Hội đồng quyết định theo {self.document.printed} đối với {self.matter.words()}: "
-            f"{OUTCOMES[self.outcome]}{': ' + changes if changes else ''}{ballot}"
-            f"{_conflict_note(self.conflict)}"
-            + (f"; đề nghị {self.referred_to} {task}" if self.referred_to else "")
+            f"{OUTCOMES[self.outcome]}{self._changes_suffix()}{ballot}"
+            f"{_conflict_note(self.conflict)}{referral}"
         )
+
+    def _changes_suffix(self) -> str:
+        """List the points that the council set, or else name the unit it chose; "" if neither."""
+        if self.effects:
+            return f": {'; '.join(map(_describe_effect, self.effects))}"
+        return f": chọn {self.chosen}" if self.chosen else ""
+
+    def _task(self) -> str:
+        """Say what the council asks of the organisation `referred_to`."""
+        if self.applies_fact:
+            return "xem xét lại việc khen thưởng"  # "reconsider the award"
+        if self.matter.level:  # The dispute is about a nomination for an award.
+            return "thực hiện quyết định"  # "carry out the decision"
+        return "xem xét lại"  # "reconsider"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the parties, the chosen unit, and each unit whose points are set."""
-        others = filter(None, (self.chosen, *(e.unit for e in self.effects)))
+        others = filter(None, (self.chosen, *(effect.unit for effect in self.effects)))
         return tuple(dict.fromkeys((*self.matter.parties, *others)))
 
 
@@ -466,7 +514,7 @@ class CouncilDecisionNotified(
     follows = (CouncilDecisionIssued,)
     identity = ()
     sets = ()
-    rests_on = (IN_ITS_ROUND, *steps(*follows))
+    rests_on = (RESTS_ON_ROUND, *steps(*follows))
 
     addressees: Addressees
     told: Annotated[NotifiedOf, Link("thông báo quyết định tại sự kiện số {}")]
@@ -497,8 +545,8 @@ class DisagreementReopened(
 
     follows = (DisagreementSettled, DisagreementWithdrawn, CouncilDecisionIssued)
     identity = ()
-    sets = (Sets("ending", by_paper=False), Sets("hearing", by_paper=False))
-    rests_on = (IN_ITS_ROUND, *steps(*follows))
+    sets = (Sets("ending", is_dated_by_document=False), Sets("hearing", is_dated_by_document=False))
+    rests_on = (RESTS_ON_ROUND, *steps(*follows))
 
     round: Annotated[int, Called("Vòng"), Field(ge=2)]
     decided: DecidedAt

@@ -6,7 +6,9 @@ not copies: free text and references to persons stay in their events, bound by h
 that they can still be erased. It can be recomputed from the journal up to the position before the
 escalation (`ledger.questions.disagreements.hearing`).
 
-`ledger.aggregates.dispute` describes the order of events.
+A class named `…Heard` is one part of the file. `Called` gives a field's Vietnamese label. The
+events' class variables (`identity`, `sets`, `rests_on`, …) tell corrections how to treat them; see
+`Event`. `ledger.aggregates.dispute` describes the order of events.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -16,7 +18,7 @@ from typing import Annotated, Any, Literal, NamedTuple, get_args
 from pydantic import AfterValidator, Field
 
 from ledger.aggregates.dispute.events import (
-    IN_ITS_ROUND,
+    RESTS_ON_ROUND,
     Ballot,
     CouncilBallot,
     CouncilDecisionIssued,
@@ -60,12 +62,18 @@ from ledger.kernel.terms import (
 )
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, Day, DocumentRef, Points, Position, Sha256, Text, Value, viet
-from ledger.rulebook.quorum import share_needed, too_few
+from ledger.rulebook.quorum import describe_missed_quorum, share_needed
 from ledger.rulebook.regulation import regulation
 
-COLLECTIVE = clause_about("dispute.council")
+DISPUTE_CLAUSE = clause_about("dispute.council")
 
-BallotFlaw = Literal["NO_MEETING", "NO_QUORUM", "NOT_ALL_MEMBERS", "NOT_A_MEMBER", "OWN_UNIT"]
+BallotFlaw = Literal[
+    "NO_MEETING",
+    "NO_QUORUM",
+    "NOT_ALL_MEMBERS",  # not every council member gave an opinion
+    "NOT_A_MEMBER",  # somebody outside the council voted
+    "OWN_UNIT",  # a voter works at a unit that is a party to the dispute
+]
 """Procedural flaws of a ballot. A flawed ballot is still recorded, and shown with its flaws."""
 
 Flaw = BallotFlaw | Literal["NO_BALLOT", "NOT_AS_VOTED", "PARTY_NOT_TOLD"]
@@ -247,7 +255,7 @@ class HearingFile(Value):
 
     @property
     def positions(self) -> set[int]:
-        """Return the positions of the events that the file cites, apart from its findings."""
+        """Return the positions of the file's steps, evidence, sides, sessions and open issues."""
         parts = self.steps, self.evidence, self.sides, self.sessions, self.open
         return {entry.position for part in parts for entry in part}
 
@@ -266,7 +274,7 @@ class HearingFileFrozen(
 
     identity = ()
     sets = ()
-    rests_on = (IN_ITS_ROUND,)
+    rests_on = (RESTS_ON_ROUND,)
     nature = "DERIVED"
     as_known = ("file",)
 
@@ -335,8 +343,10 @@ class Motion(Value):
         """Describe the motion in plain Vietnamese."""
         if self.back:
             return "trả lại để làm rõ"
-        points = [] if self.points is None else [f"tính {viet(self.points)} điểm"]
-        return ", ".join([OUTCOMES[self.outcome], *points] if self.outcome else points)
+        parts = [OUTCOMES[self.outcome]] if self.outcome else []
+        if self.points is not None:
+            parts.append(f"tính {viet(self.points)} điểm")
+        return ", ".join(parts)
 
     def is_adopted_by(self, decision: CouncilDecisionIssued, standing: Decimal | None) -> bool:
         """Return whether the council's decision matches this motion.
@@ -344,13 +354,13 @@ class Motion(Value):
         Compares the points if the motion has any, and otherwise the outcome. `standing` is the
         disputed criterion's points before the decision, used if the decision did not change them.
         """
-        line = (decision.matter.unit, decision.matter.criterion)
-        final_points = next(
-            (e.after for e in decision.effects if (e.unit, e.criterion) == line), standing
-        )
-        return (
-            self.outcome == decision.outcome if self.points is None else self.points == final_points
-        )
+        if self.points is None:
+            return self.outcome == decision.outcome
+        matter = decision.matter
+        for effect in decision.effects:
+            if effect.unit == matter.unit and effect.criterion == matter.criterion:
+                return self.points == effect.after
+        return self.points == standing
 
 
 CouncilMotion = Annotated[
@@ -382,7 +392,7 @@ class CouncilBallotRecorded(
     settles = True
     identity = ()
     sets = (Sets("ballot", to="motion figure ballot"),)
-    rests_on = (AT_ITS_MEETING, IN_ITS_ROUND, *steps(DisagreementEscalated))
+    rests_on = (AT_ITS_MEETING, RESTS_ON_ROUND, *steps(DisagreementEscalated))
 
     round: Annotated[int, Called("Vòng"), Field(ge=1)]
     meeting: MeetingNamed | None = None
@@ -406,7 +416,7 @@ class CouncilBallotRecorded(
         return tuple(v.member for v in self.votes if v.reserves)
 
     @property
-    def aside(self) -> tuple[Vote, ...]:
+    def recusals(self) -> tuple[Vote, ...]:
         """Return the entries of the members who recused themselves from the vote.
 
         The motion still needs a majority of all members, including these.
@@ -416,41 +426,45 @@ class CouncilBallotRecorded(
     @property
     def sends_back(self) -> bool:
         """Return whether the council passed a motion to send the dispute back for clarification."""
-        return bool(self.motion and self.motion.back and self.ballot.carried)
+        return bool(self.motion and self.motion.back and self.ballot.has_passed)
 
-    def hung_on(self, units: Collection[str | None]) -> tuple[str, ...]:
+    def decisive_units(self, units: Collection[str | None]) -> tuple[str, ...]:
         """Return the units, among `units`, whose members' votes together decided the motion.
 
         Empty if the motion failed, or would have passed without the votes of those members.
         """
-        their_votes = [
+        unit_of_each_yes = [
             vote.unit
             for vote in self.votes
             if vote.opinion == "FOR" and vote.unit and vote.unit in units
         ]
-        is_decisive = 2 * (self.ballot.votes_for - len(their_votes)) <= self.ballot.members
-        return tuple(dict.fromkeys(their_votes)) if self.ballot.carried and is_decisive else ()
+        other_yes_count = self.ballot.votes_for - len(unit_of_each_yes)
+        passes_without_them = 2 * other_yes_count > self.ballot.members
+        if not self.ballot.has_passed or passes_without_them:
+            return ()
+        return tuple(dict.fromkeys(unit_of_each_yes))
 
     def is_contradicted_by(self, decision: CouncilDecisionIssued) -> bool:
         """Return whether a decision departs from a passed motion, or adopts one that failed."""
         if self.motion is None:
             return False
-        return self.motion.is_adopted_by(decision, self.figure) != self.ballot.carried
+        return self.motion.is_adopted_by(decision, self.figure) != self.ballot.has_passed
 
     def motion_words(self) -> str:
         """Describe the motion and whether it passed, in Vietnamese. Empty if there is no motion."""
         if self.motion is None:
             return ""
-        result = "được" if self.ballot.carried else "không được"
+        result = "được" if self.ballot.has_passed else "không được"
         return f"phương án «{self.motion.words()}» {result} quá nửa số thành viên đồng ý"
 
-    def asked(self) -> dict[str, Any]:
+    def command_arguments(self) -> dict[str, Any]:
         """Reconstruct the arguments of the command that produced this event, to run it again.
 
         Derived values are cleared: totals counted from individual votes, and members' units filled
         in from the meeting's attendance record.
         """
-        arguments = super().asked() | ({"ballot": None} if self.votes else {})
+        derived_totals = {"ballot": None} if self.votes else {}
+        arguments = super().command_arguments() | derived_totals
         if filled_members := self.from_session:
             arguments["votes"] = [
                 vote.model_copy(update={"unit": None}) if vote.member in filled_members else vote
@@ -459,10 +473,10 @@ class CouncilBallotRecorded(
         return arguments
 
     def words(self) -> str:
-        """Describe the event in plain Vietnamese."""
+        """Describe in Vietnamese the counts, the motion, dissent, flaws and interested parties."""
         motion = f"; {self.motion_words()}" if self.motion else ""
-        writing = f", {self.ballot.in_writing} bằng văn bản" if self.ballot.in_writing else ""
-        writing += f", {len(self.aside)} không biểu quyết" if self.aside else ""
+        in_writing = f", {self.ballot.in_writing} bằng văn bản" if self.ballot.in_writing else ""
+        recusals = f", {len(self.recusals)} không biểu quyết" if self.recusals else ""
         reservations = (
             f"; bảo lưu ý kiến: {', '.join(self.reserved_by)}" if self.reserved_by else ""
         )
@@ -470,8 +484,8 @@ class CouncilBallotRecorded(
         flaws = f"; lưu ý: {flaw_notes}" if flaw_notes else ""
         parties = f" ({', '.join(self.interested)})" if self.interested else ""
         return (
-            f"Hội đồng biểu quyết về {self.matter.words()}: {self.ballot.words()}{writing}"
-            f"{motion}{reservations}{flaws}{parties}"
+            f"Hội đồng biểu quyết về {self.matter.words()}: {self.ballot.words()}{in_writing}"
+            f"{recusals}{motion}{reservations}{flaws}{parties}"
         )
 
 
@@ -479,7 +493,7 @@ def flaw_words(flaw: Flaw, ballot: CouncilBallotRecorded | None) -> str:
     """Describe a procedural flaw, naming the ballot's quorum if it was missed."""
     if flaw != "NO_QUORUM" or ballot is None:
         return FLAWS[flaw]
-    return phrase("phiên họp {too_few}", too_few=too_few(ballot.quorum_of))
+    return phrase("phiên họp {too_few}", too_few=describe_missed_quorum(ballot.quorum_of))
 
 
 class CouncilSession(NamedTuple):
@@ -493,7 +507,7 @@ class CouncilSession(NamedTuple):
     """The unit at which each member works, by member code."""
 
 
-def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
+def build_ballot_event(  # noqa: PLR0913 — each is a fact of the event
     matter: DisputeMatter,
     round_: int,
     *,
@@ -510,52 +524,79 @@ def ballot_recorded(  # noqa: PLR0913 — each is a fact of the event
     Pass either the individual `votes` or the totals in `ballot`. Raises Refused if both or neither
     are given, if a member votes twice, or if the totals are impossible.
     """
-    if bool(votes) == (ballot is not None):
-        raise Refused(
-            both(
-                "ghi biểu quyết theo từng thành viên, hoặc theo số phiếu, một trong hai",
-                "Give the votes in exactly one way: by member, or as counts.",
-            ),
-            under=COLLECTIVE,
-            field="votes",
-        )
-    voters = [v.member for v in votes]
-    faults = Faults()
-    faults.once(
-        voters, both("{} biểu quyết hai lần", "{} votes twice."), under=COLLECTIVE, field="votes"
-    )
-    faults.refuse()
-    roster = session.members if session else voters
-    count = ballot or _count_votes(votes, max(len(roster), len(voters)))
-    check_ballot(count)
-    units = {v.member: session.units.get(v.member) for v in votes if session and not v.unit}
-    votes = [v.model_copy(update={"unit": units.get(v.member, v.unit)}) for v in votes]
-    cast = [v for v in votes if v.opinion != "ASIDE"]
-    voting_parties = tuple(u for u in matter.parties if u in {v.unit for v in cast})
-    checks: list[tuple[BallotFlaw, bool]] = [
-        ("NO_MEETING", session is None),
-        ("NO_QUORUM", session is not None and not session.quorate),
-        ("NOT_ALL_MEMBERS", count.most_votes + len(votes) - len(cast) < count.members),
-        ("NOT_A_MEMBER", session is not None and not {*voters} <= {*session.members}),
-        ("OWN_UNIT", bool(voting_parties)),
+    _check_votes_given_once(votes, ballot)
+    roster_size = len(session.members) if session else 0
+    totals = ballot or _count_votes(votes, members=max(roster_size, len(votes)))
+    check_ballot(totals)
+    filled_units = _units_from_session(votes, session) if session else {}
+    votes = [
+        vote.model_copy(update={"unit": filled_units.get(vote.member, vote.unit)}) for vote in votes
     ]
-    short_of = session.quorum_of if session and not session.quorate else None
+    voting_units = {vote.unit for vote in votes if vote.opinion != "ASIDE"}
+    voting_parties = tuple(party for party in matter.parties if party in voting_units)
+    missed_quorum = session.quorum_of if session and not session.quorate else None
+    built_in_quorum = share_needed(regulation())
     return CouncilBallotRecorded(
         matter=matter,
         round=round_,
         meeting=session.stream if session else None,
         motion=motion,
         figure=figure,
-        ballot=count,
+        ballot=totals,
         votes=tuple(votes),
-        flaws=tuple(flaw for flaw, applies in checks if applies),
-        quorum_of=None if short_of == share_needed(regulation()) else short_of,
+        flaws=_ballot_flaws(votes, totals, session, voting_parties),
+        quorum_of=None if missed_quorum == built_in_quorum else missed_quorum,
         interested=voting_parties,
         conflict="OWN_UNIT" if voting_parties else None,
         document=document,
-        from_session=tuple(member for member, unit in units.items() if unit) or None,
+        from_session=tuple(member for member, unit in filled_units.items() if unit) or None,
         dissent=dissent,
     )
+
+
+def _check_votes_given_once(votes: Sequence[Vote], totals: Ballot | None) -> None:
+    """Raise Refused unless the votes come either by member, without repeats, or as totals."""
+    if bool(votes) == (totals is not None):
+        raise Refused(
+            both(
+                "ghi biểu quyết theo từng thành viên, hoặc theo số phiếu, một trong hai",
+                "Give the votes in exactly one way: by member, or as counts.",
+            ),
+            under=DISPUTE_CLAUSE,
+            field="votes",
+        )
+    faults = Faults()
+    faults.check_unique(
+        (vote.member for vote in votes),
+        both("{} biểu quyết hai lần", "{} votes twice."),
+        under=DISPUTE_CLAUSE,
+        field="votes",
+    )
+    faults.refuse()
+
+
+def _units_from_session(votes: Sequence[Vote], session: CouncilSession) -> dict[str, str | None]:
+    """Look up, in the meeting's attendance record, the unit of each voter whose vote names none."""
+    return {vote.member: session.units.get(vote.member) for vote in votes if not vote.unit}
+
+
+def _ballot_flaws(
+    votes: Sequence[Vote],
+    totals: Ballot,
+    session: CouncilSession | None,
+    voting_parties: Sequence[str],
+) -> tuple[BallotFlaw, ...]:
+    """Return a ballot's procedural flaws. A member who recuses themselves is not missing."""
+    voters = {vote.member for vote in votes}
+    recusal_count = sum(vote.opinion == "ASIDE" for vote in votes)
+    checks: list[tuple[BallotFlaw, bool]] = [
+        ("NO_MEETING", session is None),
+        ("NO_QUORUM", session is not None and not session.quorate),
+        ("NOT_ALL_MEMBERS", totals.max_possible_votes + recusal_count < totals.members),
+        ("NOT_A_MEMBER", session is not None and not voters.issubset(session.members)),
+        ("OWN_UNIT", bool(voting_parties)),
+    ]
+    return tuple(flaw for flaw, applies in checks if applies)
 
 
 def decision_flaws(
@@ -565,15 +606,16 @@ def decision_flaws(
 ) -> tuple[Flaw, ...]:
     """Return the procedural flaws of a council decision, such as a missing ballot.
 
+    A vote can be recorded as a separate event, `ballot`, or as totals within the decision.
     `informed_parties` lists the units and organisations that know of the decision. A missed quorum
     at the decision's own meeting is not reported here: it is recorded with that meeting.
     """
-    count = decision.ballot
+    totals = decision.ballot
     checks: list[tuple[Flaw, bool]] = [
-        ("NO_BALLOT", ballot is None and count is None),
+        ("NO_BALLOT", ballot is None and totals is None),
         ("NOT_AS_VOTED", ballot is not None and ballot.is_contradicted_by(decision)),
         ("NO_MEETING", decision.meeting is None and not (ballot and ballot.meeting)),
-        ("NOT_ALL_MEMBERS", count is not None and count.most_votes < count.members),
+        ("NOT_ALL_MEMBERS", totals is not None and totals.max_possible_votes < totals.members),
         ("OWN_UNIT", bool(decision.interested)),
         ("PARTY_NOT_TOLD", not {*decision.matter.parties} <= {*informed_parties}),
     ]
@@ -589,7 +631,7 @@ def check_ballot(ballot: Ballot) -> None:
             f"{ballot.votes} phiếu nhiều hơn {ballot.members} thành viên Hội đồng",
             f"{ballot.votes} votes are more than the council's {ballot.members} members.",
         ),
-        under=COLLECTIVE,
+        under=DISPUTE_CLAUSE,
         path=("ballot", "members"),
     )
     faults.check(
@@ -597,7 +639,7 @@ def check_ballot(ballot: Ballot) -> None:
         both(
             "số ý kiến bằng văn bản nhiều hơn số phiếu", "There are more written votes than votes."
         ),
-        under=COLLECTIVE,
+        under=DISPUTE_CLAUSE,
         path=("ballot", "in_writing"),
     )
     faults.refuse()

@@ -13,7 +13,7 @@ from ledger.aggregates.meeting.events import (
 )
 from ledger.aggregates.meeting.meeting import Attendance, Delegates, Meeting
 from ledger.aggregates.meeting.terms import MeetingKind
-from ledger.rulebook.sessions import VIET_ITEM
+from ledger.rulebook.meeting_requirements import VIET_ITEM
 
 __all__ = [
     "VIET_ITEM",

@@ -1,6 +1,10 @@
-"""The events of a meeting (kỳ họp, hội nghị).
+"""The events of a meeting (kỳ họp, hội nghị) of a cluster of units, or of the awards council.
 
 `ledger.aggregates.meeting.meeting` has the commands, and describes the order of the events.
+Class attributes guide generic corrections and date checks: `follows` lists the event types that
+come first, `rests_on` the events depended on, and `sets` the values that a later event can
+overwrite. `identity` names the fields that tell subjects in one stream apart, and `planned` or
+`happened` the date field. `about` is the regulation's topic, and `called` the Vietnamese name.
 """
 
 from typing import Annotated, Any
@@ -39,8 +43,15 @@ from ledger.kernel.events import Event, StatedText
 from ledger.kernel.fields import Called
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import Assumed, ClusterCode, Document, StatedContent, UnitCode
-from ledger.kernel.values import Value, as_per, viet_day
-from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, VIET_ITEM, VIET_PART, Part
+from ledger.kernel.values import Value, citation_suffix, viet_day
+from ledger.rulebook.meeting_requirements import (
+    AGENDA_CLAUSES,
+    DELEGATE_CLAUSES,
+    PARTICIPATION,
+    VIET_DELEGATE_KIND,
+    VIET_ITEM,
+    DelegateKind,
+)
 
 
 class MeetingProposed(
@@ -65,12 +76,12 @@ class MeetingProposed(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         return (
-            f"Báo cáo Hội đồng về {self.kind.viet}{_of_cluster(self.cluster)}, "
-            f"dự kiến ngày {viet_day(self.on_day)}{as_per(self.document)}"
+            f"Báo cáo Hội đồng về {self.kind.viet}{of_cluster(self.cluster)}, "
+            f"dự kiến ngày {viet_day(self.on_day)}{citation_suffix(self.document)}"
         )
 
 
-_PROPOSAL = needs(MeetingProposed, why="trả lời báo cáo về cuộc họp tại sự kiện số {}")
+_NEEDS_PROPOSAL = needs(MeetingProposed, why="trả lời báo cáo về cuộc họp tại sự kiện số {}")
 
 
 class CouncilConcurrenceGiven(
@@ -84,7 +95,7 @@ class CouncilConcurrenceGiven(
     follows = (MeetingProposed,)
     identity = ()
     sets = (Sets("concurrence", to="on_day"),)
-    rests_on = (_PROPOSAL,)
+    rests_on = (_NEEDS_PROPOSAL,)
 
     on_day: PlannedFor
     document: Document | None = None
@@ -94,7 +105,7 @@ class CouncilConcurrenceGiven(
         """Describe the event in plain Vietnamese."""
         return (
             f"Hội đồng thống nhất nội dung và ngày tổ chức {viet_day(self.on_day)}"
-            f"{as_per(self.document)}"
+            f"{citation_suffix(self.document)}"
         )
 
 
@@ -141,36 +152,32 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
         return "present" in (self.assumed or ())
 
     @property
-    def stand_ins(self) -> frozenset[str]:
+    def placeholder_fields(self) -> frozenset[str]:
         """Return the names of the fields that pages must not present as facts.
 
         These are the assumed fields, the values computed from an assumed attendance, and
         `standing_body_present` when false, since the minutes may simply not mention it.
         """
         derived_fields = ("present_count", "quorate") if self.is_attendance_assumed else ()
-        return super().stand_ins.union(
-            derived_fields, () if self.standing_body_present else ("standing_body_present",)
-        )
+        unknown_fields = () if self.standing_body_present else ("standing_body_present",)
+        return super().placeholder_fields.union(derived_fields, unknown_fields)
 
-    def asked(self) -> dict[str, Any]:
+    def command_arguments(self) -> dict[str, Any]:
         """Reconstruct the arguments of the command that produced this event, to run it again.
 
         `members` is cleared for a cluster's meeting: only the council's roster is entered by hand.
         """
-        return super().asked() | ({"members": None} if self.cluster else {})
+        return super().command_arguments() | ({"members": None} if self.cluster else {})
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         until = f" đến ngày {viet_day(self.ended_on)}" if self.ended_on else ""
         numerator, denominator = self.quorum_of
-        quorum = (
-            f", {'đủ' if self.quorate else 'không đủ'} {numerator}/{denominator}"
-            if numerator
-            else ""
-        )
+        verdict = "đủ" if self.quorate else "không đủ"
+        quorum = f", {verdict} {numerator}/{denominator}" if numerator else ""
         appointment = f"; thành viên theo {self.appointment.printed}" if self.appointment else ""
         of_council = self.kind is MeetingKind.COUNCIL  # The secretariat is no guest there.
-        # False also where minutes are silent.
+        # `standing_body_present` is also false if the minutes do not say, so only true is shown.
         secretariat_came = self.standing_body_present and not of_council
         standing = "; có đại diện Thường trực Hội đồng" if secretariat_came else ""
         writing = (
@@ -178,13 +185,13 @@ class MeetingHeld(Event, topic="meeting.held.v1", about="cluster.quorum", called
             if self.absent_in_writing
             else ""
         )
-        chair = "" if "chair" in self.stand_ins else f", {self.chair} chủ trì"
+        chair = "" if "chair" in self.placeholder_fields else f", {self.chair} chủ trì"
         count = f"{self.present_count} trên {self.members_count} thành viên dự{quorum}"
         return (
-            f"Tổ chức {self.kind.viet}{_of_cluster(self.cluster)} "
+            f"Tổ chức {self.kind.viet}{of_cluster(self.cluster)} "
             f"ngày {viet_day(self.held_on)}{until}"
             f"{chair}: {NO_ATTENDANCE if self.is_attendance_assumed else count}{standing}{writing}"
-            f"{as_per(self.minutes)}{appointment}"
+            f"{citation_suffix(self.minutes)}{appointment}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -209,7 +216,7 @@ class ConcurrenceWithheld(
     follows = (MeetingProposed,)
     identity = ()
     sets = (Sets("concurrence"),)
-    rests_on = (_PROPOSAL,)
+    rests_on = (_NEEDS_PROPOSAL,)
 
     outcome: CouncilObjection
     proposed_for: PlannedFor
@@ -222,7 +229,7 @@ class ConcurrenceWithheld(
         other = f", yêu cầu ngày {viet_day(self.on_day)}" if self.on_day else ""
         return (
             f"Hội đồng {VIET_OBJECTION[self.outcome]} nội dung, thời gian cuộc họp dự kiến ngày "
-            f"{viet_day(self.proposed_for)}{other}{as_per(self.document)}"
+            f"{viet_day(self.proposed_for)}{other}{citation_suffix(self.document)}"
         )
 
 
@@ -247,8 +254,8 @@ class MeetingArranged(
             *([f"{self.host} đăng cai"] if self.host else []),
             *([f"mời thêm {', '.join(self.guests)}"] if self.guests else []),
         ]
-        meeting = f"{self.kind.viet}{_of_cluster(self.cluster)}"
-        return f"Chuẩn bị {meeting}: {'; '.join(parts)}{as_per(self.document)}"
+        meeting = f"{self.kind.viet}{of_cluster(self.cluster)}"
+        return f"Chuẩn bị {meeting}: {'; '.join(parts)}{citation_suffix(self.document)}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the host and the guests."""
@@ -265,19 +272,19 @@ class UnitDelegates(Value):
     unit: UnitCode
     came: PartsCame = ()
     right: RightParts | None = None
-    lacking: Annotated[tuple[Part, ...], Called("Thành phần còn thiếu")] = ()
+    lacking: Annotated[tuple[DelegateKind, ...], Called("Thành phần còn thiếu")] = ()
 
     def words(self) -> str:
         """Describe the unit's delegates in plain Vietnamese."""
         if not self.came:
             return f"{self.unit} vắng"
-        roles = ", ".join(VIET_PART[part] for part in self.came)
+        roles = ", ".join(VIET_DELEGATE_KIND[part] for part in self.came)
         fit = "đúng thành phần" if self.right else "không đúng thành phần"
-        lacking = ", ".join(VIET_PART[part] for part in self.lacking)
+        lacking = ", ".join(VIET_DELEGATE_KIND[part] for part in self.lacking)
         return f"{self.unit} có {roles} ({fit}{f'; thiếu {lacking}' if lacking else ''})"
 
 
-_HELD = needs(MeetingHeld, why="về cuộc họp ghi ở sự kiện số {}")
+_NEEDS_MEETING_HELD = needs(MeetingHeld, why="về cuộc họp ghi ở sự kiện số {}")
 
 
 class AttendanceDetailed(
@@ -291,7 +298,7 @@ class AttendanceDetailed(
     follows = (MeetingHeld,)
     identity = ()
     sets = (Sets("delegates", of="unit", to="came", rows="delegates"),)
-    rests_on = (_HELD,)
+    rests_on = (_NEEDS_MEETING_HELD,)
     asked_as = (("delegates", "attendance"),)
 
     kind: KindOfMeeting
@@ -302,18 +309,18 @@ class AttendanceDetailed(
     council_observer: ObserverCame = False
     document: Document | None = None
 
-    def happens_under(self) -> str:
+    def governing_clause(self) -> str:
         """Return the clause that says who must attend this kind of meeting."""
-        return DELEGATES.get(self.kind.value, PARTICIPATION)
+        return DELEGATE_CLAUSES.get(self.kind.value, PARTICIPATION)
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         observer = "có" if self.council_observer else "không có"
         return (
-            f"Thành phần dự {self.kind.viet}{_of_cluster(self.cluster)} "
+            f"Thành phần dự {self.kind.viet}{of_cluster(self.cluster)} "
             f"ngày {viet_day(self.held_on)}: "
             f"{'; '.join(d.words() for d in self.delegates)}; "
-            f"{observer} thành viên Hội đồng theo dõi{as_per(self.document)}"
+            f"{observer} thành viên Hội đồng theo dõi{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -328,7 +335,7 @@ class AbsenceExplained(
 
     identity = ("unit",)
     sets = ()
-    rests_on = (_HELD,)
+    rests_on = (_NEEDS_MEETING_HELD,)
 
     kind: KindOfMeeting
     cluster: ClusterCode
@@ -340,8 +347,8 @@ class AbsenceExplained(
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         return (
-            f"Đơn vị {self.unit} nêu lý do vắng {self.kind.viet}{_of_cluster(self.cluster)} "
-            f"ngày {viet_day(self.held_on)}{as_per(self.document)}"
+            f"Đơn vị {self.unit} nêu lý do vắng {self.kind.viet}{of_cluster(self.cluster)} "
+            f"ngày {viet_day(self.held_on)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -360,7 +367,7 @@ class ContentRecorded(
     follows = (MeetingHeld,)
     identity = ("items",)
     sets = ()
-    rests_on = (_HELD,)
+    rests_on = (_NEEDS_MEETING_HELD,)
 
     kind: KindOfMeeting
     cluster: ClusterCode | None = None
@@ -370,16 +377,16 @@ class ContentRecorded(
     document: Document | None = None
     content: StatedContent = None
 
-    def happens_under(self) -> str:
+    def governing_clause(self) -> str:
         """Return the clause that sets the agenda of this kind of meeting."""
-        return CONTENTS.get(self.kind.value, self.kind.clause)
+        return AGENDA_CLAUSES.get(self.kind.value, self.kind.clause)
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
         items = "; ".join(VIET_ITEM[item] for item in self.items)
         return (
-            f"Nội dung {self.kind.viet}{_of_cluster(self.cluster)} ngày {viet_day(self.held_on)}: "
-            f"{items}{as_per(self.document)}"
+            f"Nội dung {self.kind.viet}{of_cluster(self.cluster)} ngày {viet_day(self.held_on)}: "
+            f"{items}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -387,6 +394,6 @@ class ContentRecorded(
         return self.units
 
 
-def _of_cluster(cluster: str | None) -> str:
+def of_cluster(cluster: str | None) -> str:
     """Return the Vietnamese phrase " of <cluster>", or "" if there is no cluster."""
     return f" của {cluster}" if cluster else ""

@@ -10,6 +10,9 @@ for another date, or be held without a proposal. If the council's agreement is l
 is reported as a finding but blocks nothing. A meeting without a quorum is recorded too, but
 decisions that need the quorum are refused. A meeting is held only once.
 
+"A.I.3" and the like are clauses of the regulation. An error cites its clause with `under`, and
+`first_act` names the command to run first. `Faults` collects errors, and `refuse` raises them all.
+
 Stream: `meeting/<season>/<code>`.
 """
 
@@ -28,6 +31,7 @@ from ledger.aggregates.meeting.events import (
     MeetingHeld,
     MeetingProposed,
     UnitDelegates,
+    of_cluster,
 )
 from ledger.aggregates.meeting.terms import (
     NO_ATTENDANCE,
@@ -40,14 +44,21 @@ from ledger.kernel.events import AnyRecorded, State
 from ledger.kernel.refusals import Faults, Refused, Unjustified, WrongStage
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
-from ledger.rulebook.binding import in_order
+from ledger.rulebook.binding import require_days_in_order
+from ledger.rulebook.meeting_requirements import (
+    AGENDA_CLAUSES,
+    DELEGATE_CLAUSES,
+    PARTICIPATION,
+    AgendaItem,
+    DelegateKind,
+    missing_delegates,
+)
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.sessions import CONTENTS, DELEGATES, PARTICIPATION, AgendaItem, Part, lacking
 
-COLLECTIVE = clause_about("cluster.quorum")
-CONCURRENCE = clause_about("meeting.concurrence")
-HOST = clause_about("meeting.midyear-units")
-GUESTS = clause_about("meeting.guests")
+QUORUM_CLAUSE = clause_about("cluster.quorum")
+CONCURRENCE_CLAUSE = clause_about("meeting.concurrence")
+HOST_CLAUSE = clause_about("meeting.midyear-units")
+GUESTS_CLAUSE = clause_about("meeting.guests")
 
 
 class Attendance(NamedTuple):
@@ -57,7 +68,7 @@ class Attendance(NamedTuple):
     present: Sequence[str]
     chair: str
     absent_in_writing: Sequence[str] = ()
-    standing_body: bool = False
+    standing_body: bool = False  # whether the council's secretariat attended
     secretary: str | None = None
     workplaces: Sequence[Workplace] = ()
 
@@ -66,7 +77,7 @@ class Delegates(NamedTuple):
     """The roles that attended for a unit, and whether they were judged to be the right people."""
 
     unit: str
-    came: Sequence[Part] = ()
+    came: Sequence[DelegateKind] = ()
     right: bool | None = None
 
 
@@ -85,11 +96,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     quorate: bool = False
     host: str | None = None
     invited: tuple[str, ...] = ()
-    treated: tuple[AgendaItem, ...] = ()
-    quorum_of: tuple[int, int] | None = None
-    absent_in_writing: tuple[str, ...] = ()
-    workplaces: tuple[Workplace, ...] = ()
-    attendance_assumed: bool = False
+    treated: tuple[AgendaItem, ...] = ()  # the agenda items discussed
+    quorum_of: tuple[int, int] | None = None  # (2, 3) means that two thirds must attend
+    absent_in_writing: tuple[str, ...] = ()  # absent members who sent a written opinion
+    workplaces: tuple[Workplace, ...] = ()  # the units at which council members work
+    attendance_assumed: bool = False  # the minutes do not say who came
 
     @property
     def absent(self) -> set[str]:
@@ -110,7 +121,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         Raises Refused if the cluster is missing for a cluster's meeting, or if the kind or cluster
         differs from what was recorded earlier.
         """
-        self._require_same_meeting(kind, cluster, CONCURRENCE)
+        self._require_same_meeting(kind, cluster, CONCURRENCE_CLAUSE)
         return MeetingProposed(
             kind=kind, cluster=cluster, on_day=on_day, document=document, content=content
         )
@@ -125,12 +136,12 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         if self.proposed_for is None:
             raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng thống nhất",
-                under=CONCURRENCE,
+                under=CONCURRENCE_CLAUSE,
                 first_act="meeting.propose",
             )
         return CouncilConcurrenceGiven(on_day=on_day, document=document, content=content)
 
-    def withhold(
+    def withhold_concurrence(
         self,
         outcome: Objection,
         *,
@@ -146,13 +157,13 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         if self.proposed_for is None:
             raise WrongStage(
                 "chưa có báo cáo về nội dung, thời gian cuộc họp để Hội đồng cho ý kiến",
-                under=CONCURRENCE,
+                under=CONCURRENCE_CLAUSE,
                 first_act="meeting.propose",
             )
         if not reason:
             raise Unjustified(
                 "không thống nhất hoặc yêu cầu điều chỉnh phải nêu lý do, nội dung",
-                under=CONCURRENCE,
+                under=CONCURRENCE_CLAUSE,
                 field="reason",
             )
         return ConcurrenceWithheld(
@@ -178,15 +189,19 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         if self.kind is None:
             raise WrongStage(
                 "cuộc họp chưa được báo cáo hay ghi nhận",
-                under=CONCURRENCE,
+                under=CONCURRENCE_CLAUSE,
                 first_act="meeting.propose",
             )
         if host is None and not guests:
             raise Refused(
-                "phải ghi đơn vị đăng cai hoặc cơ quan, đơn vị được mời", under=GUESTS, field="host"
+                "phải ghi đơn vị đăng cai hoặc cơ quan, đơn vị được mời",
+                under=GUESTS_CLAUSE,
+                field="host",
             )
         if host is not None and self.cluster is None:
-            raise Refused(f"{self.kind.viet} không có đơn vị đăng cai", under=HOST, field="host")
+            raise Refused(
+                f"{self.kind.viet} không có đơn vị đăng cai", under=HOST_CLAUSE, field="host"
+            )
         return MeetingArranged(
             kind=self.kind,
             cluster=self.cluster,
@@ -227,38 +242,41 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             )
         faults = Faults(kind.clause)
         with faults.at():
-            in_order(held_on, ended_on, under=kind.clause, field="ended_on")
+            require_days_in_order(held_on, ended_on, under=kind.clause, field="ended_on")
         with faults.at():
             _check_attendance(attendance)
+        # Only a cluster's meeting may have assumed details.
         faults.check(cluster or not assumed, "chỉ ghi với cuộc họp của cụm, khối", field="assumed")
         faults.refuse()
-        members, attendees, chair, in_writing, standing_body, secretary, workplaces = attendance
-        present = tuple(m for m in members if m in attendees)
+        members = attendance.members
+        present_members = tuple(code for code in members if code in attendance.present)
         numerator, denominator = quorum_of
-        assumptions = {*assumed} - ({"present"} if len(present) < len(members) else set())
+        assumed_fields = {*assumed}
+        if len(present_members) < len(members):
+            assumed_fields.discard("present")
         return MeetingHeld(
             kind=kind,
             cluster=cluster,
             held_on=held_on,
             ended_on=ended_on,
-            chair=chair,
+            chair=attendance.chair,
             members=tuple(members),
-            present=present,
-            absent_in_writing=tuple(in_writing),
-            guests=tuple(c for c in attendees if c not in members),
-            standing_body_present=standing_body,
-            present_count=len(present),
+            present=present_members,
+            absent_in_writing=tuple(attendance.absent_in_writing),
+            guests=tuple(code for code in attendance.present if code not in members),
+            standing_body_present=attendance.standing_body,
+            present_count=len(present_members),
             members_count=len(members),
             quorum_of=quorum_of,
-            quorate=denominator * len(present) >= numerator * len(members),
+            quorate=denominator * len(present_members) >= numerator * len(members),
             minutes=minutes,
-            secretary=secretary,
+            secretary=attendance.secretary,
             appointment=appointment,
-            workplaces=tuple(workplaces) or None,
-            assumed=tuple(sorted(assumptions)) or None,
+            workplaces=tuple(attendance.workplaces) or None,
+            assumed=tuple(sorted(assumed_fields)) or None,
         )
 
-    def detail(
+    def record_delegates(
         self,
         delegates: Sequence[Delegates],
         *,
@@ -269,42 +287,31 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
     ) -> AttendanceDetailed:
         """Record each unit's delegates at a past meeting, and compute the required roles missing.
 
-        `head` is the unit that heads the cluster. Raises WrongStage if the meeting was not held.
-        Raises Refused if it has no cluster, a unit is repeated or contradicts the recorded
-        attendance, or `right` is missing for a unit that attended.
+        `head` is the unit that heads the cluster. Raises WrongStage if the meeting was not held,
+        and Refused if it has no cluster or if `delegates` is invalid.
         """
         kind, cluster, held_on = self._require_held(PARTICIPATION)
-        clause = DELEGATES.get(kind.value, PARTICIPATION)
-        faults = Faults()
-        faults.once((row.unit for row in delegates), under=clause, field="delegates")
-        for index, (unit, came, right) in enumerate(delegates):
-            with faults.at("delegates", index):
-                self._check_against_minutes(unit, came, clause)
-            faults.check(
-                not came or right is not None,
-                f"phải ghi đại biểu của {unit} đúng hay không đúng thành phần",
-                under=clause,
-                path=("delegates", index, "right"),
+        self._check_delegates(delegates, clause=DELEGATE_CLAUSES.get(kind.value, PARTICIPATION))
+        rows = []
+        for unit, roles, are_right_people in delegates:
+            if not roles:  # An absent unit has no delegates to judge.
+                rows.append(UnitDelegates(unit=unit, came=(), right=None, lacking=()))
+                continue
+            missing_roles = missing_delegates(
+                kind.value, unit, roles, head=head, host=self.host, rules=rules
             )
-        faults.refuse()
+            distinct_roles = tuple(dict.fromkeys(roles))
+            rows.append(
+                UnitDelegates(
+                    unit=unit, came=distinct_roles, right=are_right_people, lacking=missing_roles
+                )
+            )
         return AttendanceDetailed(
             kind=kind,
             cluster=cluster,
             held_on=held_on,
             host=self.host,
-            delegates=tuple(
-                UnitDelegates(
-                    unit=row.unit,
-                    came=tuple(dict.fromkeys(row.came)),
-                    right=row.right if row.came else None,
-                    lacking=lacking(
-                        kind.value, row.unit, row.came, head=head, host=self.host, rules=rules
-                    )
-                    if row.came
-                    else (),
-                )
-                for row in delegates
-            ),
+            delegates=tuple(rows),
             council_observer=council_observer,
             document=document,
         )
@@ -323,7 +330,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         faults.check(is_member, f"đơn vị {unit} không phải là thành viên ngày họp", field="unit")
         was_present = is_member and unit in self.present
         faults.check(not was_present, self._describe_presence(unit), field="unit")
-        faults.basis(reason, "phải nêu lý do vắng", field="reason")
+        faults.require_justification(reason, "phải nêu lý do vắng", field="reason")
         faults.refuse()
         return AbsenceExplained(
             kind=kind,
@@ -334,7 +341,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             reason=reason,
         )
 
-    def treat(
+    def record_content(
         self,
         items: Sequence[AgendaItem],
         *,
@@ -347,11 +354,11 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
         and Refused if neither `content` nor `document` gives the results.
         """
         kind = self.kind
-        clause = kind and CONTENTS.get(kind.value, kind.clause)
+        clause = AGENDA_CLAUSES.get(kind.value, kind.clause) if kind else None
         if kind is None or self.held_on is None:
             raise WrongStage(
                 "cuộc họp chưa được ghi nhận đã họp",
-                under=clause or COLLECTIVE,
+                under=clause or QUORUM_CLAUSE,
                 first_act="meeting.hold",
             )
         if not content and document is None:
@@ -365,6 +372,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             cluster=self.cluster,
             held_on=self.held_on,
             items=tuple(dict.fromkeys(items)),
+            # The council's members are people, not units.
             units=() if kind is MeetingKind.COUNCIL else self.members,
             document=document,
             content=content,
@@ -384,19 +392,34 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             raise Refused(f"{self.kind.viet} không có đại biểu của đơn vị thành viên", under=clause)
         return self.kind, self.cluster, self.held_on
 
-    def _check_against_minutes(self, unit: str, came: Sequence[Part], clause: str) -> None:
-        """Raise Refused unless `unit` was a member and its delegates match the minutes.
+    def _check_delegates(self, delegates: Sequence[Delegates], *, clause: str) -> None:
+        """Raise Refused if a row repeats a unit or contradicts the minutes.
 
-        The delegates, `came`, must be empty exactly when the unit is recorded as absent.
+        A unit that sent delegates must also have `right` set: whether they were the right people.
         """
+        faults = Faults()
+        faults.check_unique((row.unit for row in delegates), under=clause, field="delegates")
+        for index, (unit, roles, are_right_people) in enumerate(delegates):
+            with faults.at("delegates", index):
+                self._check_against_minutes(unit, clause, has_delegates=bool(roles))
+            faults.check(
+                not roles or are_right_people is not None,
+                f"phải ghi đại biểu của {unit} đúng hay không đúng thành phần",
+                under=clause,
+                path=("delegates", index, "right"),
+            )
+        faults.refuse()
+
+    def _check_against_minutes(self, unit: str, clause: str, *, has_delegates: bool) -> None:
+        """Raise Refused unless `unit` was a member, with delegates exactly if it was present."""
         if unit not in self.members:
             raise Refused(f"đơn vị {unit} không phải là thành viên ngày họp", under=clause)
-        if bool(came) != (unit in self.present):
+        if has_delegates != (unit in self.present):
             raise Refused(self._describe_presence(unit), under=clause)
 
     def _describe_presence(self, unit: str) -> str:
         """Return a Vietnamese error message stating what the minutes say of a unit's presence."""
-        if self.attendance_assumed:
+        if self.attendance_assumed:  # "…; correct the meeting's entry to record the unit as absent"
             return f"{NO_ATTENDANCE}; hãy sửa sai cuộc họp để ghi đơn vị {unit} vắng"
         return f"biên bản ghi đơn vị {unit} {'có' if unit in self.present else 'không'} dự họp"
 
@@ -409,7 +432,7 @@ class Meeting(State, kind="meeting", key=("season", "meeting"), called="cuộc h
             raise Refused(f"{kind.viet} phải ghi cụm, khối thi đua", under=clause, field="cluster")
         if self.kind is not None and (self.kind, self.cluster) != (kind, cluster):
             raise Refused(
-                f"cuộc họp này đã được báo cáo là {self.kind.viet}{_of_cluster(self.cluster)}",
+                f"cuộc họp này đã được báo cáo là {self.kind.viet}{of_cluster(self.cluster)}",
                 under=clause,
                 field="kind",
             )
@@ -456,36 +479,37 @@ def _check_attendance(attendance: Attendance) -> None:
     The roster must not be empty, and no list may repeat a code. Only absent members may send
     written opinions. The chair must be present, and so must a secretary who is a member.
     """
-    members, attendees, chair, in_writing, _, secretary, _ = attendance
+    members = attendance.members
+    attendees = attendance.present
+    in_writing = attendance.absent_in_writing
+    chair = attendance.chair
+    secretary = attendance.secretary
     if not members:
-        raise Refused("danh sách thành viên ngày họp để trống", under=COLLECTIVE, field="members")
+        raise Refused(
+            "danh sách thành viên ngày họp để trống", under=QUORUM_CLAUSE, field="members"
+        )
     faults = Faults()
-    faults.once(members, under=COLLECTIVE, field="members")
-    faults.once(attendees, under=COLLECTIVE, field="present")
-    faults.once(in_writing, under=COLLECTIVE, field="absent_in_writing")
+    faults.check_unique(members, under=QUORUM_CLAUSE, field="members")
+    faults.check_unique(attendees, under=QUORUM_CLAUSE, field="present")
+    faults.check_unique(in_writing, under=QUORUM_CLAUSE, field="absent_in_writing")
     for index, code in enumerate(in_writing):
         path = ("absent_in_writing", index)
         faults.check(
             code in members,
             f"{code} không phải là thành viên nên không gửi ý kiến thay dự họp",
-            under=COLLECTIVE,
+            under=QUORUM_CLAUSE,
             path=path,
         )
         faults.check(
-            code not in attendees, f"{code} vừa dự họp vừa ghi vắng", under=COLLECTIVE, path=path
+            code not in attendees, f"{code} vừa dự họp vừa ghi vắng", under=QUORUM_CLAUSE, path=path
         )
     faults.check(
-        chair in attendees, f"{chair} chủ trì mà không dự họp", under=COLLECTIVE, field="chair"
+        chair in attendees, f"{chair} chủ trì mà không dự họp", under=QUORUM_CLAUSE, field="chair"
     )
     faults.check(
         secretary not in members or secretary in attendees,
         f"{secretary} làm thư ký mà không dự họp",
-        under=COLLECTIVE,
+        under=QUORUM_CLAUSE,
         field="secretary",
     )
     faults.refuse()
-
-
-def _of_cluster(cluster: str | None) -> str:
-    """Return the Vietnamese phrase " of <cluster>", or "" if there is no cluster."""
-    return f" của {cluster}" if cluster else ""

@@ -11,7 +11,7 @@ from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.terms import UnitCode
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import Code, DocumentRef, EffectiveDay, PastDay, Value
-from ledger.rulebook.sessions import AgendaItem, Part
+from ledger.rulebook.meeting_requirements import AgendaItem, DelegateKind
 
 
 class MeetingKind(StrEnum):
@@ -34,10 +34,10 @@ class MeetingKind(StrEnum):
         return _KINDS[self][0]
 
     @property
-    def gathering(self) -> str:
+    def viet_noun(self) -> str:
         """Return the Vietnamese name as a noun, for phrases such as "at the preparatory meeting".
 
-        >>> MeetingKind.PREPARATORY.gathering, MeetingKind.MIDYEAR.gathering
+        >>> MeetingKind.PREPARATORY.viet_noun, MeetingKind.MIDYEAR.viet_noun
         ('cuộc họp trừ bị', 'hội nghị sơ kết')
         """
         return f"cuộc {self.viet}" if self.viet.startswith("họp") else self.viet
@@ -152,7 +152,7 @@ Guests = Annotated[
 ]
 
 PartsCame = Annotated[
-    tuple[Part, ...],
+    tuple[DelegateKind, ...],
     Called("Đại biểu", "Những ai của đơn vị đã dự; bỏ trống nếu đơn vị vắng."),
 ]
 RightParts = Annotated[
@@ -177,12 +177,12 @@ def member_code(number: int) -> str:
     return f"TVHD-{number:02d}"
 
 
-def member_called(code: str) -> str | None:
+def anonymous_member_label(code: str) -> str | None:
     """Return an anonymous Vietnamese label for a council member, for users who may not see names.
 
     Returns None if `code` does not have the form that `member_code` produces.
 
-    >>> member_called(member_code(3)), member_called("PA")
+    >>> anonymous_member_label(member_code(3)), anonymous_member_label("PA")
     ('Thành viên số 3', None)
     """
     match = re.fullmatch(r"TVHD-0*([1-9][0-9]*)", code)

@@ -1,4 +1,7 @@
-"""Scorecard (phiếu chấm điểm): one unit's points for one season, in four layers."""
+"""Scorecard (phiếu chấm điểm): one unit's points for one season, in four layers.
+
+The layers are the self-score, the cluster's review, the agreed points and the council's.
+"""
 
 from ledger.aggregates.scorecard.computing import RecomputedFigure
 from ledger.aggregates.scorecard.events import (
@@ -32,30 +35,30 @@ from ledger.aggregates.scorecard.events import (
 )
 from ledger.aggregates.scorecard.figures import Leaves
 from ledger.aggregates.scorecard.itemising import StatedFigure
-from ledger.aggregates.scorecard.joint_changes import head_alone
+from ledger.aggregates.scorecard.joint_changes import head_only_changes
 from ledger.aggregates.scorecard.recomputation_events import LineRecomputed, RecomputationFlagged
 from ledger.aggregates.scorecard.reprimand_references import Paper, PaperCited, Withdrawal
-from ledger.aggregates.scorecard.review import Adjustment, Scoring
+from ledger.aggregates.scorecard.review import Adjustment, ScoringEntry
 from ledger.aggregates.scorecard.scorecard import Scorecard
 from ledger.aggregates.scorecard.stages import (
-    LOCKED,
+    LOCKED_STAGES,
     OPEN_FOR_HEAD,
     OPEN_FOR_UNIT,
+    RECOMPUTABLE_STAGES,
     SCORERS,
-    TAKES,
     CardStage,
     Layer,
-    scorer_named,
+    scorer_name,
     scorer_of,
 )
 from ledger.kernel.terms import Conflicted
 
 __all__ = [
-    "LOCKED",
+    "LOCKED_STAGES",
     "OPEN_FOR_HEAD",
     "OPEN_FOR_UNIT",
+    "RECOMPUTABLE_STAGES",
     "SCORERS",
-    "TAKES",
     "Addressee",
     "Adjustment",
     "CardStage",
@@ -91,13 +94,13 @@ __all__ = [
     "ScorecardClosed",
     "ScorecardReturned",
     "ScoresAgreed",
-    "Scoring",
+    "ScoringEntry",
     "SelfScoreMissing",
     "SelfScoreSubmitted",
     "SelfScored",
     "StatedFigure",
     "Withdrawal",
-    "head_alone",
-    "scorer_named",
+    "head_only_changes",
+    "scorer_name",
     "scorer_of",
 ]

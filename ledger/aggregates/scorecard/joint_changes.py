@@ -17,35 +17,36 @@ from ledger.aggregates.scorecard.events import (
 from ledger.kernel.events import AnyRecorded
 
 
-class HeadAlone(NamedTuple):
+class HeadOnlyChanges(NamedTuple):
     """The changes that a cluster's head made alone, and the events that confirmed them."""
 
     changes: tuple[AnyRecorded, ...]
-    joined_by: tuple[AnyRecorded, ...]
+    confirmations: tuple[AnyRecorded, ...]
     """Empty while a change still awaits the deputy's confirmation."""
-    waiting: tuple[AnyRecorded, ...]
+    unconfirmed: tuple[AnyRecorded, ...]
     """The changes that nobody confirmed yet."""
 
 
-def head_alone(events: Iterable[AnyRecorded]) -> HeadAlone:
+def head_only_changes(events: Iterable[AnyRecorded]) -> HeadOnlyChanges:
     """Find the changes of points that the cluster's head made without the deputy.
 
     `events` are one scorecard's valid events. The result also shows which changes still await the
     deputy's confirmation.
     """
-    alone: list[AnyRecorded] = []
+    head_changes: list[AnyRecorded] = []
     waiting: dict[int, AnyRecorded] = {}
-    joined_by: list[AnyRecorded] = []
+    confirmations: list[AnyRecorded] = []
     for recorded in sorted(events, key=lambda r: r.position):
         match recorded.facts:
+            # An adjustment that `restates` only offsets another change, so it is not counted.
             case CriterionAdjusted(meeting=None, restates=None) | ReprimandApplied() as facts:
                 # The head's own claim that a meeting decided still needs the deputy's confirmation.
                 if facts.by_meeting and recorded.by.role != "HEAD":
                     continue
                 if recorded.author.role == "HEAD" and not facts.with_deputy:
-                    alone.append(recorded)
+                    head_changes.append(recorded)
                     waiting[recorded.position] = recorded
-                    joined_by.clear()
+                    confirmations.clear()
                 continue
             case ReviewCompleted(with_deputy=True):
                 waiting.clear()
@@ -54,6 +55,6 @@ def head_alone(events: Iterable[AnyRecorded]) -> HeadAlone:
                     waiting.pop(change.position, None)
             case _:
                 continue
-        if alone and not waiting:
-            joined_by.append(recorded)
-    return HeadAlone(tuple(alone), tuple(joined_by), tuple(waiting.values()))
+        if head_changes and not waiting:
+            confirmations.append(recorded)
+    return HeadOnlyChanges(tuple(head_changes), tuple(confirmations), tuple(waiting.values()))

@@ -3,6 +3,10 @@
 Several event types set points, each with different fields. This module converts them to one form,
 so that explanations, hearing files, reprimands and scenarios all report the same changes. The
 scorecard's resulting state is computed in `figures`.
+
+A layer is a stage of scoring: SELF, REVIEW, AGREED or COUNCIL. A figure is a number of points. A
+restatement sets a group of criteria back to its stated points, which already included a change
+that was just recorded for one of them.
 """
 
 from collections.abc import Callable, Container, Iterator, Sequence
@@ -33,7 +37,7 @@ class LineMovement(NamedTuple):
     computed: Computed | None = None
 
 
-def lines_set(facts: Event, agreed_codes: Container[str] = ()) -> Sequence[LineMovement]:
+def line_movements(facts: Event, agreed_codes: Container[str] = ()) -> Sequence[LineMovement]:
     """Return the event's change of points for each criterion, or nothing if it sets no points.
 
     `agreed_codes` holds the criteria whose points the cluster's meeting has set. A reprimand or its
@@ -43,31 +47,31 @@ def lines_set(facts: Event, agreed_codes: Container[str] = ()) -> Sequence[LineM
     return reader(facts, agreed_codes) if reader else ()
 
 
-def with_restatements(facts: Event) -> list[tuple[LineMovement, str | None]]:
-    """Return `lines_set`, each restatement with the criterion whose change it offsets."""
+def movements_with_restatements(facts: Event) -> list[tuple[LineMovement, str | None]]:
+    """Return `line_movements`, each restatement with the criterion whose change it offsets."""
     if type(facts) is CouncilScoreDetermined:
-        return [*zip(lines_set(facts), (line.restates for line in facts.lines), strict=True)]
-    return [(move, vars(facts).get("restates")) for move in lines_set(facts)]
+        return [*zip(line_movements(facts), (line.restates for line in facts.lines), strict=True)]
+    return [(move, vars(facts).get("restates")) for move in line_movements(facts)]
 
 
-def starts_from(facts: Event, other: Event) -> bool:
+def depends_on_points_of(facts: Event, other: Event) -> bool:
     """Return whether the event `facts` depends on points that the event `other` sets.
 
     It does if both set the same criterion, or if `facts` confirms the total and `other` sets any
     points. A figure for a group counts as setting every criterion below it.
     """
-    return sets_same_criterion(facts, other) or bool(facts.goes_by_total and lines_set(other))
+    return sets_same_criterion(facts, other) or bool(facts.goes_by_total and line_movements(other))
 
 
 def sets_same_criterion(facts: Event, other: Event) -> bool:
     """Return whether two events both set a criterion, directly or by a figure for its group."""
-    other_codes = {line.criterion for line in lines_set(other)} | covered_criteria(other)
-    codes = {line.criterion for line in lines_set(facts)} | covered_criteria(facts)
+    other_codes = {line.criterion for line in line_movements(other)} | covered_criteria(other)
+    codes = {line.criterion for line in line_movements(facts)} | covered_criteria(facts)
     return bool(other_codes & codes)
 
 
 def covered_criteria(facts: Event) -> set[str]:
-    """Return the criteria below the groups, or the total, to which an event gives a figure."""
+    """Return the criteria under each group (or the total) whose points an event sets."""
     if type(facts) is CouncilScoreDetermined:
         return {code for line in facts.lines for code in line.covers or ()}
     return {*(facts.__dict__.get("covers") or ())}
@@ -80,8 +84,11 @@ def is_restatement(facts: Event, criterion: str | None) -> bool:
     return type(facts) is CriterionAdjusted and bool(facts.restates)
 
 
-def keeps_stated(facts: Event) -> bool:
-    """Return whether an event only keeps a cluster's figure over a corrected self-score."""
+def is_self_score_restatement(facts: Event) -> bool:
+    """Return whether an adjustment only keeps the cluster's points as they were.
+
+    Such an adjustment offsets a correction of the self-score beneath them.
+    """
     return type(facts) is CriterionAdjusted and facts.restates == facts.criterion
 
 
@@ -91,26 +98,26 @@ def moves_by_amount(facts: Event) -> bool:
     Only the deduction for a reprimand, or its reversal, can do so.
     """
     if isinstance(facts, ReprimandApplied):
-        return not (facts.keeps_figure or facts.included)
+        return not (facts.states_resulting_points or facts.included)
     return isinstance(facts, ReprimandReversed)
 
 
 def lowers_points(facts: Event) -> bool:
     """Return whether an event sets points, and only to less than they were."""
-    lines = lines_set(facts)
+    lines = line_movements(facts)
     return bool(lines) and all(
         line.before is not None and line.after < line.before for line in lines
     )
 
 
-def is_early(facts: Event) -> bool:
+def is_early_decision(facts: Event) -> bool:
     """Return whether an event is a council decision on points made before the cluster finished."""
     return type(facts) is CouncilScoreDetermined and bool(facts.early)
 
 
 def is_set_after(card: Scorecard, criterion: str, event: AnyRecorded) -> bool:
     """Return whether any event after `event` set the criterion's points, even to the same value."""
-    later = (line for r in card.past if r.order > event.order for line in lines_set(r.facts))
+    later = (line for r in card.past if r.order > event.order for line in line_movements(r.facts))
     return any(line.criterion == criterion for line in later)
 
 
@@ -159,7 +166,7 @@ _LINES_SET: dict[type[Event], Callable[[Any, Container[str]], Sequence[LineMovem
     CouncilScoreDetermined: _lines_of_decision,
 }
 """Keyed by event class for speed: a read model looks up every event of a scorecard here."""
-SETTING_TOPICS = tuple(kind.topic for kind in _LINES_SET)
+POINT_SETTING_TOPICS = tuple(kind.topic for kind in _LINES_SET)
 """The topics of the events that set points."""
 
 
@@ -168,16 +175,16 @@ def movements(
 ) -> Iterator[tuple[AnyRecorded, Sequence[LineMovement]]]:
     """Yield each event of a scorecard, including voided events, with the points that it sets.
 
-    A recomputation sets nothing if it no longer applies: see `Figures.takes`. Once a meeting has
-    set a criterion's points, the criterion counts as agreed for the rest of the history, even if
-    the self-score is resubmitted. Frozen hearing files were built by this rule, and are rebuilt by
-    it.
+    A recomputation sets nothing if it no longer applies: see `Figures.accepts_recomputation`. Once
+    a meeting has set a criterion's points, the criterion counts as agreed for the rest of the
+    history, even if the self-score is resubmitted. Frozen hearing files were built by this rule,
+    and are rebuilt by it.
     """
     counting = {recorded.position for recorded in standing(history)}
     idle = _idle_recomputations(stream, history) if any(map(_is_recomputation, history)) else set()
     agreed_codes: set[str] = set()
     for recorded in history:
-        moves = () if recorded.position in idle else lines_set(recorded.facts, agreed_codes)
+        moves = () if recorded.position in idle else line_movements(recorded.facts, agreed_codes)
         yield recorded, moves
         for move in moves:
             if move.layer == "AGREED" and recorded.position in counting:
@@ -197,7 +204,7 @@ def _idle_recomputations(stream: str, history: Sequence[AnyRecorded]) -> set[int
     positions = set()
     card = Scorecard(stream=stream)
     for recorded in standing(history):
-        if _is_recomputation(recorded) and not card.takes(recorded.facts.criterion):
+        if _is_recomputation(recorded) and not card.accepts_recomputation(recorded.facts.criterion):
             positions.add(recorded.position)
         card = card.after(recorded)
     return positions

@@ -6,7 +6,7 @@ scorecard. The logic that produces these events is in `ledger.aggregates.scoreca
 
 from typing import Annotated, Literal
 
-from ledger.aggregates.scorecard.events import ON_THE_SELF_SCORE
+from ledger.aggregates.scorecard.events import NEEDS_SELF_SCORE
 from ledger.aggregates.scorecard.terms import ComputedPoints
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import Event
@@ -56,7 +56,7 @@ class LineRecomputed(
 
     identity = ("criterion",)
     sets = ()
-    rests_on = (ON_THE_SELF_SCORE,)
+    rests_on = (NEEDS_SELF_SCORE,)
     nature = "DERIVED"
 
     unit: UnitCode
@@ -95,7 +95,7 @@ class RecomputationFlagged(
 
     identity = ("criterion",)
     sets = ()
-    rests_on = (ON_THE_SELF_SCORE,)
+    rests_on = (NEEDS_SELF_SCORE,)
     nature = "DERIVED"
 
     unit: UnitCode

@@ -1,6 +1,7 @@
 """Value types with which a scorecard refers to reprimand documents and their withdrawals.
 
-Several batches can list the same document, so a reference includes all of its entries (`places`).
+A reprimand is an official document that costs a unit points. Reprimands are forwarded in batches.
+Several batches can list the same document, so a reference includes all of its `batch_entries`.
 """
 
 from decimal import Decimal
@@ -10,7 +11,7 @@ Paper = tuple[str, str]
 """The key of a reprimand document: the stream of its batch, and its code in the batch."""
 
 
-class Applied(NamedTuple):
+class ReprimandApplication(NamedTuple):
     """The position of the event that applied a reprimand, and the criteria that it changed."""
 
     position: int
@@ -21,7 +22,7 @@ class PaperCited(NamedTuple):
     """A reprimand that a decision cites, with all its batch entries, the cited entry first."""
 
     printed: str
-    places: tuple[Paper, ...]
+    batch_entries: tuple[Paper, ...]
     criterion: str | None = None
     amount: Decimal | None = None
 
@@ -30,11 +31,11 @@ class Withdrawal(NamedTuple):
     """The withdrawal of a reprimand document, which applies in every batch that lists it.
 
     `positions` holds the journal position of every event that recorded the withdrawal, the cited
-    event first. `places` holds the document's batch entries.
+    event first. `batch_entries` holds the document's batch entries.
     """
 
     positions: tuple[int, ...]
-    places: tuple[Paper, ...]
+    batch_entries: tuple[Paper, ...]
 
     @property
     def position(self) -> int:

@@ -1,7 +1,8 @@
 """The stages (giai đoạn) of a scorecard's workflow, and the layers that hold its points.
 
 Several parties score a unit in turn. The stage shows how far the scorecard has come, and so who may
-change it. The layer shows which party set the points.
+change it. The layer shows which party set the points: the unit scores itself, the head of its
+cluster reviews that, the cluster's meeting agrees the points, and the council verifies them.
 """
 
 from collections.abc import Collection
@@ -35,8 +36,8 @@ class CardStage(StrEnum):
     """How far a scorecard has come; each stage locks the earlier ones."""
 
     EMPTY = "EMPTY"
-    MISSING = "MISSING"
-    RETURNED = "RETURNED"
+    MISSING = "MISSING"  # the unit sent no self-score
+    RETURNED = "RETURNED"  # the self-score was sent back to the unit
     SUBMITTED = "SUBMITTED"
     REVIEW = "REVIEW"
     REVIEWED = "REVIEWED"
@@ -54,32 +55,32 @@ OPEN_FOR_UNIT = frozenset(
     {CardStage.EMPTY, CardStage.MISSING, CardStage.RETURNED, CardStage.SUBMITTED}
 )
 """The stages in which the unit may submit or resubmit its self-score."""
-WITH_RESULT = frozenset({CardStage.REVIEWED, CardStage.AGREED, CardStage.VERIFIED})
+STAGES_WITH_RESULT = frozenset({CardStage.REVIEWED, CardStage.AGREED, CardStage.VERIFIED})
 """The stages in which the scorecard has a result to notify."""
 OPEN_FOR_HEAD = frozenset({CardStage.REVIEW, CardStage.REVIEWED})
-TAKES = frozenset({CardStage.SUBMITTED, *OPEN_FOR_HEAD})
-LOCKED = frozenset({CardStage.AGREED, CardStage.VERIFIED})
+RECOMPUTABLE_STAGES = frozenset({CardStage.SUBMITTED, *OPEN_FOR_HEAD})
+LOCKED_STAGES = frozenset({CardStage.AGREED, CardStage.VERIFIED})
 
 
-def before_agreement(rules: Regulation) -> frozenset[CardStage]:
+def stages_ready_for_agreement(rules: Regulation) -> frozenset[CardStage]:
     """Return the stages in which a scorecard is ready for the cluster to agree its points.
 
     Normally the review must be complete. If the regulation has no review, as when clusters have no
     head, a submitted self-score is enough.
     """
-    return frozenset({CardStage.REVIEWED}) if rules.scoring.review else TAKES
+    return frozenset({CardStage.REVIEWED}) if rules.scoring.review else RECOMPUTABLE_STAGES
 
 
-def before_council(rules: Regulation) -> frozenset[CardStage]:
+def stages_ready_for_council(rules: Regulation) -> frozenset[CardStage]:
     """Return the stages in which a scorecard is ready for the council's verification.
 
     That is AGREED, and also the stages just before it if the regulation requires no agreement.
     """
-    earlier = () if rules.scoring.agreed else before_agreement(rules)
+    earlier = () if rules.scoring.agreed else stages_ready_for_agreement(rules)
     return frozenset({CardStage.AGREED, *earlier})
 
 
-_LEFT_BY = {
+_NEXT_COMMAND = {
     CardStage.EMPTY: "scorecard.submit",
     CardStage.MISSING: "scorecard.submit",
     CardStage.RETURNED: "scorecard.submit",
@@ -89,21 +90,23 @@ _LEFT_BY = {
 }
 
 
-def act_towards(
+def next_command_towards(
     stage: CardStage, targets: Collection[CardStage], rules: Regulation | None = None
 ) -> str | None:
     """Return the name of the next command that advances a scorecard towards a `targets` stage.
 
-    Returns None if the scorecard has already reached or passed the earliest wanted stage.
+    Returns None if the scorecard has already reached or passed the earliest of `targets`.
 
-    >>> act_towards(CardStage.SUBMITTED, OPEN_FOR_HEAD), act_towards(CardStage.AGREED, TAKES)
-    ('scorecard.open-review', None)
+    >>> next_command_towards(CardStage.SUBMITTED, OPEN_FOR_HEAD)
+    'scorecard.open-review'
+    >>> next_command_towards(CardStage.AGREED, RECOMPUTABLE_STAGES) is None
+    True
     """
     order = [*CardStage]
     if order.index(stage) >= min(map(order.index, targets)):
         return None
-    is_ready = rules and stage in before_agreement(rules)
-    return _LEFT_BY[CardStage.REVIEWED if is_ready else stage]
+    is_ready = rules and stage in stages_ready_for_agreement(rules)
+    return _NEXT_COMMAND[CardStage.REVIEWED if is_ready else stage]
 
 
 def only_council_changes(rules: Regulation) -> bool:
@@ -111,7 +114,7 @@ def only_council_changes(rules: Regulation) -> bool:
     return any(reading.rule == "R-27" for reading in rules.readings)
 
 
-def after_determination(
+def stage_after_determination(
     stage: CardStage, closed_from: CardStage | None, *, verifies: bool | None = None
 ) -> CardStage:
     """Return a scorecard's stage after the council has decided some of its points.
@@ -137,20 +140,22 @@ def scorer_of(actor: Actor) -> str:
     It is HEAD for a cluster's head or deputy, STANDING_BODY for the council's secretariat, and the
     code of the actor's organisation otherwise.
     """
-    leads = actor.role in {Role.HEAD, Role.DEPUTY}
-    return "HEAD" if leads else actor.role.value if actor.role is Role.STANDING_BODY else actor.body
+    if actor.role in {Role.HEAD, Role.DEPUTY}:
+        return "HEAD"
+    return actor.role.value if actor.role is Role.STANDING_BODY else actor.body
 
 
-def scores_as(actor: Actor, rules: Regulation) -> frozenset[str]:
+def scorer_codes_of(actor: Actor, rules: Regulation) -> frozenset[str]:
     """Return the `scored_by` codes of the criteria that this actor is assigned to score.
 
     If the regulation has no review by a cluster's head, the council's secretariat also scores the
     head's criteria.
     """
     stands_in = actor.role is Role.STANDING_BODY and not rules.scoring.review
-    return frozenset({scorer_of(actor), actor.body, *(("HEAD",) if stands_in else ())})
+    codes = frozenset({scorer_of(actor), actor.body})
+    return codes | {"HEAD"} if stands_in else codes
 
 
-def scorer_named(scored_by: str) -> str:
+def scorer_name(scored_by: str) -> str:
     """Return the Vietnamese name of a criterion's scorer, or its code if it has none."""
     return SCORERS.get(scored_by, scored_by)

@@ -12,6 +12,7 @@ from ledger.aggregates.year.events import (
     Reminded,
     ReportSubmitted,
 )
+from ledger.aggregates.year.routine_commands import FOLLOW_UP_CLAUSE, REMINDER_CLAUSE
 from ledger.aggregates.year.terms import (
     VIET_ADOPTED,
     VIET_DUTY,
@@ -22,12 +23,11 @@ from ledger.aggregates.year.terms import (
     Period,
     Recipient,
 )
-from ledger.aggregates.year.work import FOLLOWING, URGING
 from ledger.aggregates.year.year import ClusterSession, ClusterYear, PaperDraft
 
 __all__ = [
-    "FOLLOWING",
-    "URGING",
+    "FOLLOW_UP_CLAUSE",
+    "REMINDER_CLAUSE",
     "VIET_ADOPTED",
     "VIET_DUTY",
     "AchievementsAppraised",

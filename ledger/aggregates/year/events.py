@@ -1,8 +1,13 @@
 """Events of a cluster's working year (năm hoạt động của cụm, khối).
 
 A cluster is a group of units that compete with each other, led by one of them, the head. A "model"
-(mô hình) is a good practice that other units can copy. See `ledger.aggregates.year` for the
+(mô hình) is a good practice that other units can copy. See `ClusterYear`'s module for the
 commands and the possible order of the events.
+
+`about` names the regulation's topic, and `called` is the Vietnamese name. The class variables serve
+corrections and date checks: `identity` has the fields that identify the subject, `sets` the values
+that a later event can overwrite, and `rests_on` the prerequisites. `happened` names the field with
+the effective date, and `goes_back` the fields that point to events which must not be dated later.
 """
 
 from typing import Annotated, Any
@@ -41,7 +46,7 @@ from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.setting import Sets
 from ledger.kernel.terms import CouncilCode, Document, MeetingNamed, SentOn, StatedContent, UnitCode
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Code, as_per, viet_day
+from ledger.kernel.values import Code, citation_suffix, meeting_suffix, viet_day
 
 
 class DocumentAdopted(
@@ -73,7 +78,7 @@ class DocumentAdopted(
     self_score_due: SelfScoreDue | None = None
     content: StatedContent = None
 
-    def happens_under(self) -> str:
+    def governing_clause(self) -> str:
         """Return the regulation clause that covers this event. The pledge has its own clause."""
         return (
             clause_about("year.pledge") if self.kind == "PLEDGE" else clause_about("year.programme")
@@ -92,7 +97,7 @@ class DocumentAdopted(
         instead = f", thay văn bản tại sự kiện số {self.replaces}" if self.replaces else ""
         on = f"ngày {viet_day(self.adopted_on)}"
         when = "" if action.endswith(on) else f" {on}"
-        return f"{action}{when}{_at_meeting(self.meeting)}{instead}{due}"
+        return f"{action}{when}{meeting_suffix(self.meeting)}{instead}{due}"
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the cluster's member units on the date of adoption."""
@@ -125,7 +130,7 @@ class ModelRegistered(
         recipients = ", ".join(VIET_RECIPIENT[r] for r in self.sent_to)
         return (
             f"Đơn vị {self.unit} đăng ký {VIET_MODEL[self.kind]} «{self.title}» "
-            f"ngày {viet_day(self.registered_on)}, gửi {recipients}{as_per(self.document)}"
+            f"ngày {viet_day(self.registered_on)}, gửi {recipients}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -163,7 +168,8 @@ class ModelIntroduced(
         registration = f" (đăng ký tại sự kiện số {self.model})" if self.model else ""
         return (
             f"Đơn vị {self.by_unit} giới thiệu mô hình, cách làm «{self.title}» "
-            f"của {self.unit}{registration}{_at_meeting(self.meeting)}{as_per(self.document)}"
+            f"của {self.unit}{registration}{meeting_suffix(self.meeting)}"
+            f"{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -192,7 +198,7 @@ class ModelSpread(
         """Describe the event in plain Vietnamese, for display."""
         return (
             f"Nhân rộng mô hình, cách làm «{self.title}» của {self.unit} "
-            f"(sự kiện số {self.model}) tới {', '.join(self.units)}{as_per(self.document)}"
+            f"(sự kiện số {self.model}) tới {', '.join(self.units)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -218,7 +224,7 @@ class OpinionGiven(
         """Describe the event in plain Vietnamese, for display."""
         return (
             f"Đơn vị {self.unit} góp ý xây dựng {VIET_OPINION[self.about]} "
-            f"của cụm, khối{as_per(self.document)}"
+            f"của cụm, khối{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -249,7 +255,7 @@ class ReportSubmitted(
     document: Document
     content: StatedContent = None
 
-    def happens_under(self) -> str:
+    def governing_clause(self) -> str:
         """Return the regulation clause that covers the report: a cluster's or a member's."""
         return clause_about("year.report") if self.of_cluster else clause_about("year.opinion")
 
@@ -260,7 +266,7 @@ class ReportSubmitted(
         recipient = f"gửi Hội đồng TĐKT{channel}" if self.of_cluster else "gửi cụm, khối trưởng"
         return (
             f"Đơn vị {self.unit} báo cáo {VIET_PERIOD[self.period]} {subject}, {recipient} "
-            f"ngày {viet_day(self.sent_on)}{as_per(self.document)}"
+            f"ngày {viet_day(self.sent_on)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -294,7 +300,7 @@ class AchievementsAppraised(
         besides = f", cùng {', '.join(self.bodies)}" if self.bodies else ""
         return (
             f"Thẩm định thành tích của {', '.join(self.units)}, phối hợp với Hội đồng "
-            f"{self.council}{besides}{as_per(self.document)}"
+            f"{self.council}{besides}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -325,7 +331,8 @@ class AgreedScoresReported(
         channel = f" (qua {self.through})" if self.through else ""
         return (
             f"Báo cáo Thường trực Hội đồng{channel} kết quả chấm điểm đã thống nhất"
-            f"{_at_meeting(self.meeting)}, ngày {viet_day(self.sent_on)}{as_per(self.document)}"
+            f"{meeting_suffix(self.meeting)}, ngày {viet_day(self.sent_on)}"
+            f"{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -363,7 +370,7 @@ class ActivityHeld(
         away = f"; không tham gia: {', '.join(self.stayed_away)}" if self.stayed_away else ""
         return (
             f"Tổ chức hoạt động «{self.title}» ngày {viet_day(self.held_on)}{direction}: "
-            f"{attendees} tham gia{away}{as_per(self.document)}"
+            f"{attendees} tham gia{away}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
@@ -389,16 +396,16 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
     document: Document | None = None
     content: StatedContent = None
 
-    def happens_under(self) -> str:
+    def governing_clause(self) -> str:
         """Return the regulation clause that covers the reminder, which depends on its sender."""
         return clause_about("year.follow-up") if self.by_helper else clause_about("year.remind")
 
-    def asked(self) -> dict[str, Any]:
+    def command_arguments(self) -> dict[str, Any]:
         """Reconstruct the arguments of the command that produced this event, to run it again.
 
         A command that reminds the whole cluster lists no units, although its event lists the head.
         """
-        return super().asked() | ({"units": ()} if self.whole_cluster else {})
+        return super().command_arguments() | ({"units": ()} if self.whole_cluster else {})
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese, for display."""
@@ -406,15 +413,10 @@ class Reminded(Event, topic="year.reminder-sent.v1", about="year.remind", called
         units = ", ".join(self.units)
         whom = f"cụm, khối (qua {units})" if self.whole_cluster else units
         return (
-            f"{sender} đôn đốc {whom} về việc {DUTIES.named(self.duty)}, "
-            f"ngày {viet_day(self.sent_on)}{as_per(self.document)}"
+            f"{sender} đôn đốc {whom} về việc {DUTIES.display_name(self.duty)}, "
+            f"ngày {viet_day(self.sent_on)}{citation_suffix(self.document)}"
         )
 
     def concerns(self) -> tuple[str, ...]:
         """Return the codes of the units reminded. For a whole cluster, that is its head."""
         return self.units
-
-
-def _at_meeting(meeting: str | None) -> str:
-    """Return the Vietnamese phrase "at meeting X" for a meeting's stream id, or "" for None."""
-    return f" tại cuộc họp {meeting.rpartition('/')[2]}" if meeting else ""

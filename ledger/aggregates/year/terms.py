@@ -1,4 +1,8 @@
-"""Field types and codes, with Vietnamese labels, for a cluster year's events and commands."""
+"""Field types and codes, with Vietnamese labels, for a cluster year's events and commands.
+
+`Called` gives a field's label, hint and example, `CodeOf` the kind of entity that it names, and
+`Topics` the event types that it may point to. Marks such as A.II.1.1 cite the regulation.
+"""
 
 from typing import Annotated, Literal
 

@@ -24,19 +24,19 @@ from ledger.aggregates.year.events import (
     ModelRegistered,
     ModelSpread,
 )
+from ledger.aggregates.year.routine_commands import Work
 from ledger.aggregates.year.terms import VIET_ADOPTED, Adoptable, ModelKind, Recipient
-from ledger.aggregates.year.work import Work
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Faults, Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet_day
 
-RULES = clause_about("year.programme")
-PLEDGE = clause_about("year.pledge")
-MODELS = clause_about("model.spread")
-REGISTERING = clause_about("model.register")
-FINDING_MODELS = clause_about("model.introduce")
-COLLECTIVE = clause_about("cluster.quorum")
+PROGRAMME_CLAUSE = clause_about("year.programme")
+PLEDGE_CLAUSE = clause_about("year.pledge")
+MODEL_SPREAD_CLAUSE = clause_about("model.spread")
+MODEL_REGISTRATION_CLAUSE = clause_about("model.register")
+MODEL_INTRODUCTION_CLAUSE = clause_about("model.introduce")
+QUORUM_CLAUSE = clause_about("cluster.quorum")
 
 
 class ClusterSession(NamedTuple):
@@ -59,7 +59,7 @@ class PaperDraft(NamedTuple):
     content: str | None = None
 
 
-class Paper(NamedTuple):
+class AdoptedDocument(NamedTuple):
     """An adopted document; it is in force until another one replaces it."""
 
     kind: Adoptable
@@ -69,7 +69,7 @@ class Paper(NamedTuple):
     replaced_by: int | None = None
 
 
-class Model(NamedTuple):
+class ModelPractice(NamedTuple):
     """A model practice or emulation theme recorded in the cluster: its owner and title."""
 
     unit: str
@@ -84,12 +84,12 @@ class ClusterYear(
 
     of_members = True
 
-    papers: Mapping[int, Paper] = field(default_factory=dict)
-    models: Mapping[int, Model] = field(default_factory=dict)
+    papers: Mapping[int, AdoptedDocument] = field(default_factory=dict)
+    models: Mapping[int, ModelPractice] = field(default_factory=dict)
 
     # Questions
 
-    def standing(self, kind: Adoptable) -> tuple[int, ...]:
+    def positions_in_force(self, kind: Adoptable) -> tuple[int, ...]:
         """Return the event positions of the documents of this kind still in force, oldest first."""
         return tuple(
             position
@@ -104,7 +104,7 @@ class ClusterYear(
         The deadline comes from the cluster's current operating rules (quy chế). None if there are
         no rules, or they set no deadline.
         """
-        for position in reversed(self.standing("REGULATION")):
+        for position in reversed(self.positions_in_force("REGULATION")):
             if due := self.papers[position].self_score_due:
                 return due, position
         return None
@@ -126,10 +126,10 @@ class ClusterYear(
         deadline, the version replaced and the meeting.
         """
         kind_name = VIET_ADOPTED[kind]
-        clause = PLEDGE if kind == "PLEDGE" else RULES
+        clause = PLEDGE_CLAUSE if kind == "PLEDGE" else PROGRAMME_CLAUSE
         document, adopted_on, signers, replaces, self_score_due, content = draft
         faults = Faults(clause)
-        paper = faults.paper(document, kind_name)
+        paper = faults.require_document(document, kind_name)
         with faults.at():
             self._check_signers(kind, signers, members)
         if faults.check(
@@ -170,16 +170,20 @@ class ClusterYear(
         if kind != "PLEDGE":
             if signers:
                 raise Refused(
-                    "chỉ giao ước thi đua mới ghi đơn vị ký kết", under=PLEDGE, field="signers"
+                    "chỉ giao ước thi đua mới ghi đơn vị ký kết",
+                    under=PLEDGE_CLAUSE,
+                    field="signers",
                 )
             return
         if not signers:
-            raise Refused("giao ước phải ghi các đơn vị ký kết", under=PLEDGE, field="signers")
+            raise Refused(
+                "giao ước phải ghi các đơn vị ký kết", under=PLEDGE_CLAUSE, field="signers"
+            )
         faults = Faults()
-        faults.once(signers, under=PLEDGE, field="signers")
+        faults.check_unique(signers, under=PLEDGE_CLAUSE, field="signers")
         for index, unit in enumerate(signers):
             says = f"{unit} không phải là thành viên cụm, khối ngày ký"
-            faults.check(unit in members, says, under=PLEDGE, path=("signers", index))
+            faults.check(unit in members, says, under=PLEDGE_CLAUSE, path=("signers", index))
         faults.refuse()
 
     def _check_replacement(self, kind: Adoptable, replaces: int | None, clause: str) -> None:
@@ -187,7 +191,7 @@ class ClusterYear(
 
         New operating rules must replace the current rules, if there are any.
         """
-        standing = self.standing(kind)
+        standing = self.positions_in_force(kind)
         if replaces is not None and replaces not in standing:
             raise Refused(
                 f"sự kiện số {replaces} không phải là {VIET_ADOPTED[kind]} đang có hiệu lực "
@@ -216,14 +220,14 @@ class ClusterYear(
         document: DocumentRef | None = None,
         content: str | None = None,
     ) -> ModelRegistered:
-        """Register a unit's model practice or theme with the council and the head (A.II.2.3.a).
+        """Register a unit's model practice or theme with the `sent_to` recipients (A.II.2.3.a).
 
         Raises Refused if the unit already has one with this title.
         """
-        if any(m == Model(unit, title) for m in self.models.values()):
+        if ModelPractice(unit, title) in self.models.values():
             raise Refused(
                 f"đơn vị {unit} đã đăng ký hoặc giới thiệu «{title}»",
-                under=REGISTERING,
+                under=MODEL_REGISTRATION_CLAUSE,
                 field="title",
             )
         return ModelRegistered(
@@ -254,18 +258,20 @@ class ClusterYear(
         Refused if `model` is unknown or contradicts `title` or `unit`, or if a new practice has no
         title.
         """
-        practice = self._require_model(model, FINDING_MODELS) if model is not None else None
+        practice = (
+            self._require_model(model, MODEL_INTRODUCTION_CLAUSE) if model is not None else None
+        )
         owner, name = (practice.unit, practice.title) if practice else (unit or by_unit, title)
         if practice and (unit not in {None, owner} or title not in {None, name}):
             raise Refused(
                 f"sự kiện số {model} là «{name}» của đơn vị {owner}",
-                under=FINDING_MODELS,
+                under=MODEL_INTRODUCTION_CLAUSE,
                 field="model",
             )
         if not name:
             raise Refused(
                 "phải nêu tên mô hình, cách làm hoặc sự kiện đăng ký nó",
-                under=FINDING_MODELS,
+                under=MODEL_INTRODUCTION_CLAUSE,
                 field="title",
             )
         return ModelIntroduced(
@@ -290,9 +296,9 @@ class ClusterYear(
 
         Raises Refused if the practice is unknown, or `units` has duplicates or includes its owner.
         """
-        practice = self._require_model(model, MODELS)
-        faults = Faults(MODELS)
-        faults.once(units, field="units")
+        practice = self._require_model(model, MODEL_SPREAD_CLAUSE)
+        faults = Faults(MODEL_SPREAD_CLAUSE)
+        faults.check_unique(units, field="units")
         faults.check(
             practice.unit not in units,
             f"«{practice.title}» là của chính đơn vị {practice.unit}",
@@ -308,7 +314,7 @@ class ClusterYear(
             content=content,
         )
 
-    def _require_model(self, position: int, clause: str) -> Model:
+    def _require_model(self, position: int, clause: str) -> ModelPractice:
         """Return the model practice recorded at an event position. Raises Refused if none is."""
         if position not in self.models:
             raise Refused(
@@ -326,12 +332,18 @@ class ClusterYear(
                 papers = dict(self.papers)
                 if e.replaces in papers:
                     papers[e.replaces] = papers[e.replaces]._replace(replaced_by=position)
-                papers[position] = Paper(e.kind, e.document, e.adopted_on, e.self_score_due)
+                papers[position] = AdoptedDocument(
+                    e.kind, e.document, e.adopted_on, e.self_score_due
+                )
                 return replace(self, papers=papers)
             case ModelRegistered() as e:
-                return replace(self, models={**self.models, position: Model(e.unit, e.title)})
+                return replace(
+                    self, models={**self.models, position: ModelPractice(e.unit, e.title)}
+                )
             case ModelIntroduced(model=None) as e:
-                return replace(self, models={**self.models, position: Model(e.unit, e.title)})
+                return replace(
+                    self, models={**self.models, position: ModelPractice(e.unit, e.title)}
+                )
             case _:
                 return self
 
@@ -356,7 +368,7 @@ def _check_session(
     faults.check(
         kind == "PLEDGE" or session.quorate,
         f"cuộc họp không đủ số thành viên dự để thông qua {VIET_ADOPTED[kind]}",
-        under=COLLECTIVE,
+        under=QUORUM_CLAUSE,
         field="meeting",
     )
     faults.refuse()

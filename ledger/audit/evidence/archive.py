@@ -9,11 +9,11 @@ import re
 from collections.abc import Callable, Iterator
 from decimal import Decimal
 
-from ledger.audit.evidence.events import Shown
+from ledger.audit.evidence.events import BundleEvent
 from ledger.audit.evidence.findings import ERASED, SOUND, TAMPERED, UNDECIDED, BundleFindings
 
 INDEX = "muc-luc.txt"
-PROVEN = "số liệu"
+PROVEN_FIGURE_LABEL = "số liệu"
 """The `where` label of the remarks that report a proven figure."""
 
 _LINE = re.compile(
@@ -25,13 +25,13 @@ _NUMBER = re.compile(r"-?[0-9]{1,20}(?:\.[0-9]{1,9})?")
 _AS_STORED = str.maketrans({".": None, ",": ".", "−": "-"})
 """Converts a Vietnamese number such as `1.000,50` to the form in events, `1000.50`."""
 
-CheckOne = Callable[[bytes, BundleFindings], list[Shown]]
+CheckOne = Callable[[bytes, BundleFindings], list[BundleEvent]]
 """Adds the findings about one bundle, and returns its events."""
 
 
 def check_archive(parts: dict[str, bytes], check: CheckOne, findings: BundleFindings) -> None:
     """Add the findings of every bundle, then the figures that the valid ones prove."""
-    valid: dict[str, dict[int, Shown]] = {}
+    valid: dict[str, dict[int, BundleEvent]] = {}
     remarks: dict[tuple[str, str], None] = {}
     files = sorted(parts.keys() - {INDEX, "verify.py"})
     for file in files:
@@ -53,18 +53,20 @@ def check_archive(parts: dict[str, bytes], check: CheckOne, findings: BundleFind
 
 
 def _check_index(
-    parts: dict[str, bytes], valid: dict[str, dict[int, Shown]], findings: BundleFindings
+    parts: dict[str, bytes], valid: dict[str, dict[int, BundleEvent]], findings: BundleFindings
 ) -> None:
     """Check each line of the index against the `valid` bundles' events, and add findings."""
     proven: dict[str, None] = {}
-    unproven, events = 0, set()
+    unproven = 0
+    events = set()
     lines = parts[INDEX].decode("utf-8-sig", "replace").replace("\u00a0", " ").splitlines()
     for line in (line for line in lines if line.startswith("- ")):
         match = _LINE.fullmatch(line)
         if match is None or not match["file"].endswith(".zip"):
             unproven += 1
             continue
-        file, position = match["file"], int(match["position"])
+        file = match["file"]
+        position = int(match["position"])
         if file not in valid:
             unproven += 1
             if file not in parts:
@@ -81,7 +83,7 @@ def _check_index(
             else:
                 findings.add(TAMPERED, INDEX, f"{figure}: sự kiện {position} không có số này")
     for says in proven:
-        findings.remark(PROVEN, says)
+        findings.remark(PROVEN_FIGURE_LABEL, says)
     findings.remark(
         "mục lục",
         f"{len(proven)} số liệu và {len(events)} việc đã ghi được chứng minh; {unproven} dòng "

@@ -21,15 +21,15 @@ from ledger.audit.evidence.findings import FORKED, TAMPERED, UNDECIDED, UNTRUSTE
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.keys import ED25519, VerifierKey
 from ledger.proofs.merkle.note import Note, Verify
-from ledger.proofs.merkle.policy import Opened, Policy, printable
+from ledger.proofs.merkle.policy import AcceptedCheckpoint, Policy, printable
 from ledger.proofs.merkle.proofs import verify_consistency
-from ledger.proofs.merkle.reading import (
+from ledger.proofs.merkle.strict_parsing import (
     MalformedText,
     MerkleError,
     NoteError,
     at_line,
-    hashes_of,
-    lines_of,
+    parse_hashes,
+    parse_lines,
 )
 
 APP_LINE = "# thidua-app "
@@ -44,7 +44,7 @@ def history_name(size: int) -> str:
     return f"history/{size}.checkpoint"
 
 
-def growth_name(old: int, new: int) -> str:
+def consistency_proof_name(old: int, new: int) -> str:
     """Return the name of the part with the consistency proof between two sizes."""
     return f"history/{old}-{new}.consistency"
 
@@ -57,13 +57,13 @@ class VerifierTrust:
     apps: tuple[VerifierKey, ...]
     verify: Verify
 
-    def app(self, key_id: str, origin: str) -> VerifierKey | None:
-        """Return the application key with an id, for the log with that origin."""
+    def app_key(self, key_id: str, origin: str) -> VerifierKey | None:
+        """Return the application key with an id, for the ledger named `origin`; else None."""
         log_keys = (key for key in self.apps if key.name.startswith(f"{origin}/"))
         return next((key for key in log_keys if key.key_id.hex() == key_id), None)
 
 
-def trust_of(policy: bytes, verify: Verify) -> VerifierTrust:
+def parse_trust(policy: bytes, verify: Verify) -> VerifierTrust:
     """Parse a policy. Raises MalformedText if it or an application key in it is invalid."""
     parsed_policy = Policy.parse(policy)
     apps = []
@@ -82,24 +82,24 @@ class Tree:
 
     note: Note
     checkpoint: Checkpoint
-    opened: Opened | None
+    opened: AcceptedCheckpoint | None
 
     @property
-    def at(self) -> int | None:
+    def witnessed_at(self) -> int | None:
         """Return when it was witnessed, in POSIX seconds: the median of the witnesses' times.
 
         None if no trusted witness cosigned it.
         """
-        if self.opened is None or not self.opened.witnessed:
+        if self.opened is None or not self.opened.cosigning_times:
             return None
-        return median_low(self.opened.witnessed.values())
+        return median_low(self.opened.cosigning_times.values())
 
 
-class Bound(NamedTuple):
+class WitnessedSize(NamedTuple):
     """A time at which the log had reached this size, in POSIX seconds."""
 
     size: int
-    at: int
+    witnessed_at: int
 
 
 def tree_of(data: bytes, name: str, trust: VerifierTrust, findings: BundleFindings) -> Tree | None:
@@ -119,16 +119,16 @@ def tree_of(data: bytes, name: str, trust: VerifierTrust, findings: BundleFindin
 
 def check_age(tree: Tree, now: int, max_age: int, findings: BundleFindings) -> None:
     """Report a checkpoint that was witnessed longer ago than `max_age` seconds, or never."""
-    if tree.at is None:
+    if tree.witnessed_at is None:
         findings.add(UNTRUSTED, CHECKPOINT, "không có giờ của nhân chứng nên không biết cũ hay mới")
-    elif now - tree.at > max_age:
-        days = (now - tree.at) // 86_400
+    elif now - tree.witnessed_at > max_age:
+        days = (now - tree.witnessed_at) // 86_400
         findings.add(UNTRUSTED, CHECKPOINT, f"cũ quá mức cho phép: được đồng ký {days} ngày trước")
 
 
-def bounds(
+def witnessed_sizes(
     parts: dict[str, bytes], tree: Tree, trust: VerifierTrust, findings: BundleFindings
-) -> tuple[Bound, ...]:
+) -> tuple[WitnessedSize, ...]:
     """Return when the log had reached which sizes, from the bundle's valid checkpoints.
 
     Each one must be trusted, and the next one must extend it.
@@ -152,7 +152,9 @@ def bounds(
     for older, newer in pairwise(trees):
         _check_growth(parts, older, newer, findings)
     return tuple(
-        Bound(member.checkpoint.size, member.at) for member in trees if member.at is not None
+        WitnessedSize(member.checkpoint.size, member.witnessed_at)
+        for member in trees
+        if member.witnessed_at is not None
     )
 
 
@@ -163,9 +165,9 @@ def _check_growth(
     old, new = older.checkpoint, newer.checkpoint
     if old.size == new.size:
         if old.root != new.root:
-            _fork(older, newer, findings)
+            _report_fork(older, newer, findings)
         return
-    name = growth_name(old.size, new.size)
+    name = consistency_proof_name(old.size, new.size)
     if name not in parts:
         findings.add(TAMPERED, name, "thiếu bằng chứng nhất quán giữa hai điểm kiểm của gói")
         return
@@ -176,21 +178,21 @@ def _check_consistency(
     old: Checkpoint, new: Checkpoint, proof: bytes, name: str, findings: BundleFindings
 ) -> None:
     try:
-        hashes = hashes_of(lines_of(proof, name), 1) if proof else ()
+        hashes = parse_hashes(parse_lines(proof, name), 1) if proof else ()
         verify_consistency(old.size, new.size, hashes, old.root, new.root)
     except MerkleError as wrong:
         findings.add(TAMPERED, name, wrong)
 
 
-def _fork(tree: Tree, other: Tree, findings: BundleFindings) -> None:
+def _report_fork(tree: Tree, other: Tree, findings: BundleFindings) -> None:
     size = tree.checkpoint.size
     says = "là bằng chứng nhật ký đã rẽ nhánh; giữ nguyên cả hai"
     findings.add(
         FORKED,
         CHECKPOINT,
         f"hai điểm kiểm cùng {size} sự kiện mà khác gốc, {says}",
-        tree.note.written(),
-        other.note.written(),
+        tree.note.full_text(),
+        other.note.full_text(),
     )
 
 
@@ -205,7 +207,8 @@ def check_pin(
     """Compare the bundle's log with a checkpoint that the reader has stored earlier.
 
     `proof` is a consistency proof between the two that the reader got elsewhere. Without it, the
-    bundle's own proof is used; if it has none, the comparison is undecided.
+    bundle's own proof is used. If there is none, the comparison is undecided, unless the bundle
+    has a checkpoint of the pin's size.
     """
     pin_findings = BundleFindings()
     pin = tree_of(pin_file, _PINNED, trust, pin_findings)
@@ -214,26 +217,35 @@ def check_pin(
     elif pin.checkpoint.origin != tree.checkpoint.origin:
         says = f"là của nhật ký khác: {printable(pin.checkpoint.origin)}"
         findings.add(UNDECIDED, _PINNED, says)
-    elif not _contradict(pin, tree, parts, trust, findings):
+    elif not _report_contradiction(pin, tree, parts, trust, findings):
         _check_pin_grown(pin, tree, proof, parts, findings)
 
 
-def _contradict(
+def _report_contradiction(
     pin: Tree, tree: Tree, parts: dict[str, bytes], trust: VerifierTrust, findings: BundleFindings
 ) -> bool:
     """Report two checkpoints that cannot belong to one growing log; return whether that is so."""
     pinned_head, now = pin.checkpoint, tree.checkpoint
-    counterpart = tree if pinned_head.size == now.size else _of_size(parts, pinned_head.size, trust)
+    counterpart = (
+        tree
+        if pinned_head.size == now.size
+        else _trusted_tree_of_size(parts, pinned_head.size, trust)
+    )
     if counterpart is not None and counterpart.checkpoint.root != pinned_head.root:
-        _fork(pin, counterpart, findings)
+        _report_fork(pin, counterpart, findings)
         return True
-    if pinned_head.size > now.size and pin.at and tree.at and tree.at > pin.at:
+    if (
+        pinned_head.size > now.size
+        and pin.witnessed_at
+        and tree.witnessed_at
+        and tree.witnessed_at > pin.witnessed_at
+    ):
         findings.add(
             FORKED,
             _PINNED,
             f"nhật ký đã lùi lại: có {pinned_head.size} sự kiện trước, sau đó chỉ còn {now.size}",
-            pin.note.written(),
-            tree.note.written(),
+            pin.note.full_text(),
+            tree.note.full_text(),
         )
         return True
     return False
@@ -246,7 +258,9 @@ def _check_pin_grown(
     older, newer = sorted((pin.checkpoint, tree.checkpoint), key=lambda checkpoint: checkpoint.size)
     if older.size == newer.size:
         return
-    growth_proof = parts.get(growth_name(older.size, newer.size)) if proof is None else proof
+    growth_proof = (
+        parts.get(consistency_proof_name(older.size, newer.size)) if proof is None else proof
+    )
     if proof is not None and not _is_proof(proof):
         findings.add(UNDECIDED, _PINNED, "tệp đưa vào bằng --consistency không phải là bằng chứng")
     elif growth_proof is not None:
@@ -264,12 +278,12 @@ def _check_pin_grown(
 def _is_proof(data: bytes) -> bool:
     """Return whether a reader's file has the form of a consistency proof."""
     try:
-        return bool(hashes_of(lines_of(data, _PINNED), 1))
+        return bool(parse_hashes(parse_lines(data, _PINNED), 1))
     except MerkleError:
         return False
 
 
-def _of_size(parts: dict[str, bytes], size: int, trust: VerifierTrust) -> Tree | None:
+def _trusted_tree_of_size(parts: dict[str, bytes], size: int, trust: VerifierTrust) -> Tree | None:
     """Return the trusted checkpoint of that size in the bundle's history."""
     data = parts.get(history_name(size))
     earlier = None if data is None else tree_of(data, "", trust, BundleFindings())

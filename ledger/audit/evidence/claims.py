@@ -1,5 +1,6 @@
 """Check what a bundle's unsigned manifest claims against the signed events.
 
+A bundle is a zip of events with proofs, for an outsider to verify; its manifest lists its content.
 An `evidence-bundle.made` event was recorded before the bundle was created. It lists where every
 complete stream ended, and the single events added from other streams, so none of these can be
 left out. Likewise, text that is missing as erased must be covered by a recorded erasure order.
@@ -7,31 +8,33 @@ left out. Likewise, text that is missing as erased must be covered by a recorded
 
 from typing import Any
 
-from ledger.audit.evidence.events import Shown
+from ledger.audit.evidence.events import BundleEvent
 from ledger.audit.evidence.findings import ERASED, TAMPERED, BundleFindings
 from ledger.audit.evidence.manifest import WHOLE, Manifest
-from ledger.audit.evidence.times import moment
-from ledger.proofs.merkle.reading import base64_of
+from ledger.audit.evidence.times import format_posix_time
+from ledger.proofs.merkle.strict_parsing import base64_of
 
-ORDERED = "erasure.ordered.v1"
-MADE = "evidence-bundle.made.v1"
+ERASURE_ORDERED = "erasure.ordered.v1"
+BUNDLE_MADE = "evidence-bundle.made.v1"
 
-_ABOUT = ("season", "unit", "dispute")
+_SUBJECT_FIELDS = ("season", "unit", "dispute")
 
 
-def check_made(events: list[Shown], manifest: Manifest, findings: BundleFindings) -> None:
+def check_making_event(
+    events: list[BundleEvent], manifest: Manifest, findings: BundleFindings
+) -> None:
     """Compare the bundle with the event that recorded its making."""
-    location = f"sự kiện {manifest.made}"
-    making = next((event for event in events if event.position == manifest.made), None)
-    if making is None or making.topic != MADE:
+    location = f"sự kiện {manifest.making_position}"
+    making = next((event for event in events if event.position == manifest.making_position), None)
+    if making is None or making.topic != BUNDLE_MADE:
         findings.add(TAMPERED, location, "gói không có sự kiện lập gói này")
         return
-    if {k: making.facts[k] for k in _ABOUT if k in making.facts} != manifest.about:
+    if {k: making.facts[k] for k in _SUBJECT_FIELDS if k in making.facts} != manifest.subject:
         findings.add(TAMPERED, location, "lập gói về việc khác với danh mục")
     if manifest.withheld and making.facts.get("without_reasons") is not True:
         findings.add(TAMPERED, location, "lập gói đủ phần ghi lý do, gói lại không kèm")
-    ends = _ends(making, location, findings)
-    _check_ends(ends, [e for e in events if e.position < manifest.made], findings)
+    ends = _recorded_stream_ends(making, location, findings)
+    _check_stream_ends(ends, [e for e in events if e.position < manifest.making_position], findings)
     for stream in sorted(ends.keys() | manifest.streams.keys()):
         if (manifest.streams.get(stream) == WHOLE) != (stream in ends):
             says = "danh mục và sự kiện lập gói không cùng nói là trình đủ"
@@ -42,11 +45,13 @@ def check_made(events: list[Shown], manifest: Manifest, findings: BundleFindings
     for position in single_events if isinstance(single_events, list) else ():
         if not isinstance(position, int) or position not in present:
             findings.add(TAMPERED, f"sự kiện {position}", "có khi lập gói, gói lại không có")
-    made_time = moment(int(making.entry.at.timestamp()))
+    made_time = format_posix_time(int(making.entry.at.timestamp()))
     findings.remark("gói", f"lập lúc {made_time}; điều ghi sau đó không có trong gói")
 
 
-def _ends(making: Shown, location: str, findings: BundleFindings) -> dict[str, tuple[int, str]]:
+def _recorded_stream_ends(
+    making: BundleEvent, location: str, findings: BundleFindings
+) -> dict[str, tuple[int, str]]:
     """Return where each stream ended: its last version, and the leaf hash of that event."""
     claimed_heads = making.facts.get("streams")
     ends: dict[str, tuple[int, str]] = {}
@@ -62,13 +67,13 @@ def _ends(making: Shown, location: str, findings: BundleFindings) -> dict[str, t
     return ends
 
 
-def _check_ends(
-    ends: dict[str, tuple[int, str]], events: list[Shown], findings: BundleFindings
+def _check_stream_ends(
+    ends: dict[str, tuple[int, str]], events: list[BundleEvent], findings: BundleFindings
 ) -> None:
     """Report streams that do not end where they ended when the bundle was made."""
     actual_ends: dict[str, tuple[int, str]] = {}
     for event in events:
-        end = event.entry.ov, base64_of(event.entry.leaf)
+        end = event.entry.ov, base64_of(event.entry.leaf)  # `ov` is its version in the stream
         actual_ends[event.stream] = max(end, actual_ends.get(event.stream, end))
     for stream, (version, leaf) in ends.items():
         if actual_ends.get(stream) != (version, leaf):
@@ -76,14 +81,17 @@ def _check_ends(
             findings.add(TAMPERED, f"chuỗi {stream}", says)
 
 
-def check_erased(events: list[Shown], manifest: Manifest, findings: BundleFindings) -> None:
-    """Report missing erasable parts for which the ledger has no erasure order."""
+def check_erased(events: list[BundleEvent], manifest: Manifest, findings: BundleFindings) -> None:
+    """Check each erasure that the manifest claims against its order, and report the result.
+
+    A valid one is reported as ERASED, any other as TAMPERED. Withheld parts get a remark.
+    """
     by_position = {event.position: event for event in events}
     for position, order in sorted((manifest.erased or {}).items()):
         location = f"sự kiện {position}"
         order_event = by_position.get(order)
         positions = order_event.facts.get("positions") if order_event else None
-        if order_event is None or order_event.topic != ORDERED:
+        if order_event is None or order_event.topic != ERASURE_ORDERED:
             findings.add(TAMPERED, location, f"sự kiện {order} không phải quyết định xóa")
         elif not isinstance(positions, list) or position not in positions or position >= order:
             findings.add(
@@ -101,8 +109,8 @@ def check_erased(events: list[Shown], manifest: Manifest, findings: BundleFindin
         findings.remark("gói", says)
 
 
-def _is_self_approved(order: Shown) -> bool:
-    """Return whether one person both issued and approved an erasure order."""
+def _is_self_approved(order: BundleEvent) -> bool:
+    """Return whether an erasure order has no approver, or was approved by its own author."""
     approver = order.facts.get("approver")
     author = order.envelope["by"].get("person")
     return not isinstance(approver, dict) or approver.get("person") in {None, author}

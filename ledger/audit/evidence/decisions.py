@@ -3,16 +3,16 @@
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ledger.audit.evidence.card import counting
-from ledger.audit.evidence.events import Shown
+from ledger.audit.evidence.card import valid_events
+from ledger.audit.evidence.events import BundleEvent
 
 DECIDED = "dispute.council-decision-issued.v1"
 DETERMINED = "scorecard.council-score-determined.v1"
 
 
-def decision(events: Sequence[Shown], stream: str) -> dict[str, Any] | None:
+def last_decision(events: Sequence[BundleEvent], stream: str) -> dict[str, Any] | None:
     """Return the last valid decision on a disagreement; None if there is none."""
-    history = counting([event for event in events if event.stream == stream])
+    history = valid_events([event for event in events if event.stream == stream])
     decisions = [event for event in history if event.topic == DECIDED]
     if not decisions:
         return None
@@ -22,9 +22,9 @@ def decision(events: Sequence[Shown], stream: str) -> dict[str, Any] | None:
 
 
 def departures_from_decision(
-    events: Sequence[Shown], card: Sequence[Shown], unit: str
+    events: Sequence[BundleEvent], card: Sequence[BundleEvent], unit: str
 ) -> Iterator[int]:
-    """Yield where a scorecard was changed differently from the decision on the disagreement."""
+    """Yield the positions of a scorecard's events that differ from the council's decision."""
     for event in card:
         stream = event.facts.get("dispute")
         if event.topic != DETERMINED or stream is None:

@@ -1,4 +1,9 @@
-"""Check the bundle's events: each by itself, and the chain of each stream.
+"""Check the events of an exported evidence bundle: each by itself, and each stream's chain.
+
+A bundle's files are its "parts". An event's "envelope" is its stored JSON, and its "entry" is the
+signed leaf that stands for it in the log's Merkle tree. The entry holds a salted hash of the
+envelope (`c`), the signing key's id (`k`), a keyed hash of the stream id (`oid`), the version in
+the stream (`ov`) and the leaf of the stream's previous entry (`p`).
 
 Checked for each event: the canonical form of its entry, the application's signature, the commitment
 to the stored bytes, the envelope in them, the stream's key, the erasable part, and the inclusion
@@ -18,19 +23,19 @@ from ledger.audit.evidence.json_text import json_object
 from ledger.audit.evidence.manifest import WHOLE, Manifest
 from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.proofs import verify_inclusion
-from ledger.proofs.merkle.reading import LARGEST, MalformedText, MerkleError, base64_of
-from ledger.proofs.signing.entry import Entry, commitment_to, instant, ledger_of, oid_of
+from ledger.proofs.merkle.strict_parsing import MAX_NUMBER, MalformedText, MerkleError, base64_of
+from ledger.proofs.signing.entry import Entry, commitment_to, instant, ledger_name_of, oid_of
 
 _ENTRY = re.compile(r"events/([0-9]{6,19})\.entry")
 _HEX_LINE = re.compile(rb"[0-9a-f]{64}\n")
 
 
-def stem(position: int) -> str:
+def event_part_stem(position: int) -> str:
     """Return the common name of an event's parts: its position in six digits, or more if needed."""
     return f"events/{position:06d}"
 
 
-class Shown(NamedTuple):
+class BundleEvent(NamedTuple):
     """A parsed event of a bundle; `private` is its erasable text, None if that is absent."""
 
     position: int
@@ -78,7 +83,7 @@ class EventChecks:
     tree: Tree | None
     findings: BundleFindings
 
-    def shown(self) -> list[Shown]:
+    def check_all(self) -> list[BundleEvent]:
         """Check every event by itself; return the readable ones in order."""
         events = []
         for name in sorted(self.parts):
@@ -86,16 +91,19 @@ class EventChecks:
             if match is None:
                 continue
             position = int(match[1])
-            if not 1 <= position <= LARGEST or f"{stem(position)}.entry" != name:
+            if not 1 <= position <= MAX_NUMBER or f"{event_part_stem(position)}.entry" != name:
                 self.findings.add(TAMPERED, name, "tên tệp không chuẩn")
             elif (event := self._event(position)) is not None:
                 events.append(event)
         return sorted(events)
 
-    def _event(self, position: int) -> Shown | None:
+    def _event(self, position: int) -> BundleEvent | None:
         location = f"sự kiện {position}"
         try:
-            entry = Entry.parse(self.parts[f"{stem(position)}.entry"], f"{stem(position)}.entry")
+            entry = Entry.parse(
+                self.parts[f"{event_part_stem(position)}.entry"],
+                f"{event_part_stem(position)}.entry",
+            )
         except MalformedText as malformed:
             self.findings.add(TAMPERED, location, malformed)
             return None
@@ -107,18 +115,18 @@ class EventChecks:
         except MalformedText as malformed:
             self.findings.add(TAMPERED, location, malformed)
             return None
-        return Shown(position, entry, envelope, private)
+        return BundleEvent(position, entry, envelope, private)
 
     def _check_signature(self, entry: Entry, location: str) -> None:
-        ledger = ledger_of(self.manifest.origin)
-        key = self.trust.app(entry.k, ledger)
+        ledger = ledger_name_of(self.manifest.origin)
+        key = self.trust.app_key(entry.k, ledger)
         if key is None:
             self.findings.add(UNTRUSTED, location, f"chính sách không có khóa ứng dụng {entry.k}")
         elif not self.trust.verify(key.public, entry.message(ledger), entry.sig):
             self.findings.add(TAMPERED, location, "chữ ký của ứng dụng sai")
 
     def _part(self, position: int, kind: str) -> bytes:
-        name = f"{stem(position)}.{kind}"
+        name = f"{event_part_stem(position)}.{kind}"
         if name not in self.parts:
             raise MalformedText(name, "không có trong gói")
         return self.parts[name]
@@ -126,13 +134,15 @@ class EventChecks:
     def _envelope(self, entry: Entry, position: int, location: str) -> dict[str, Any]:
         """Return an event's envelope. Raises MalformedText if the entry does not commit to it."""
         state = self._part(position, "state")
-        salt = hex_line(self._part(position, "salt"), f"{stem(position)}.salt")
+        salt = hex_line(self._part(position, "salt"), f"{event_part_stem(position)}.salt")
         if commitment_to(salt, state) != entry.c:
-            raise MalformedText(f"{stem(position)}.state", "nội dung không khớp cam kết đã ký")
-        envelope = json_object(state, f"{stem(position)}.state")
+            raise MalformedText(
+                f"{event_part_stem(position)}.state", "nội dung không khớp cam kết đã ký"
+            )
+        envelope = json_object(state, f"{event_part_stem(position)}.state")
         for name, kind in (("stream", str), ("topic", str), ("facts", dict), ("by", dict)):
             if not isinstance(envelope.get(name), kind):
-                raise MalformedText(f"{stem(position)}.state", f"thiếu {name}")
+                raise MalformedText(f"{event_part_stem(position)}.state", f"thiếu {name}")
         copies = {"position": position, "version": entry.ov, "recorded_at": instant(entry.at)}
         for name, value in copies.items():
             if envelope.get(name) != value or isinstance(envelope[name], bool):
@@ -158,7 +168,7 @@ class EventChecks:
         self, envelope: dict[str, Any], position: int, location: str
     ) -> dict[str, Any] | None:
         """Return the erasable part; None if the event has none or it is missing."""
-        bound, name = envelope.get("commitment"), f"{stem(position)}.erasable"
+        bound, name = envelope.get("commitment"), f"{event_part_stem(position)}.erasable"
         if bound is None:
             if name in self.parts:
                 raise MalformedText(name, "sự kiện không có phần này")
@@ -179,10 +189,10 @@ class EventChecks:
         if self.tree is None:
             return
         try:
-            name = f"{stem(position)}.tlog-proof"
+            name = f"{event_part_stem(position)}.tlog-proof"
             proof = TlogProof.parse(self._part(position, "tlog-proof"))
             if proof.note.bytes() != self.tree.note.bytes():
-                self._other_checkpoint(proof, name)
+                self._refuse_other_checkpoint(proof, name)
             if proof.index != position - 1:
                 raise MalformedText(name, f"là bằng chứng của lá {proof.index}")
             checkpoint = self.tree.checkpoint
@@ -192,7 +202,7 @@ class EventChecks:
         except MerkleError as wrong:
             self.findings.add(TAMPERED, location, wrong)
 
-    def _other_checkpoint(self, proof: TlogProof, name: str) -> None:
+    def _refuse_other_checkpoint(self, proof: TlogProof, name: str) -> None:
         """Refuse a proof under a checkpoint other than the bundle's; report a fork in it."""
         tree, other = self.tree, proof.checkpoint()
         if tree is None:
@@ -204,14 +214,14 @@ class EventChecks:
             except MerkleError:
                 is_fork = False
             if is_fork:
-                both = proof.note.written(), tree.note.written()
+                both = proof.note.full_text(), tree.note.full_text()
                 self.findings.add(FORKED, name, "dẫn tới một nhánh khác của nhật ký", *both)
         raise MalformedText(name, "dẫn tới điểm kiểm khác với điểm kiểm của gói")
 
 
-def check_streams(events: list[Shown], manifest: Manifest, findings: BundleFindings) -> None:
+def check_streams(events: list[BundleEvent], manifest: Manifest, findings: BundleFindings) -> None:
     """Report missing and duplicate events in each stream, and wrong links between them."""
-    streams: dict[str, list[Shown]] = {}
+    streams: dict[str, list[BundleEvent]] = {}
     for event in events:
         streams.setdefault(event.stream, []).append(event)
     for stream in sorted(streams.keys() | manifest.streams.keys()):
@@ -225,7 +235,7 @@ def check_streams(events: list[Shown], manifest: Manifest, findings: BundleFindi
             findings.add(TAMPERED, f"chuỗi {stream}", says)
 
 
-def _chain_faults(history: list[Shown], *, is_complete: bool) -> Iterator[str]:
+def _chain_faults(history: list[BundleEvent], *, is_complete: bool) -> Iterator[str]:
     if is_complete and history and history[0].entry.ov != 1:
         yield f"bắt đầu từ phiên bản {history[0].entry.ov}, thiếu các phiên bản trước"
     for before, event in pairwise(history):

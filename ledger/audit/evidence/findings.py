@@ -22,7 +22,7 @@ VERDICTS = {
 }
 
 
-SAYS = 2_000
+MAX_MESSAGE_LENGTH = 2_000
 """The longest message of a finding, in characters."""
 
 
@@ -46,8 +46,11 @@ class BundleFinding:
 
 
 def _plain(text: str) -> str:
-    """Return text with invisible and control characters replaced."""
-    return "".join(c if c.isprintable() else "\N{REPLACEMENT CHARACTER}" for c in text[:SAYS])
+    """Cut text to `MAX_MESSAGE_LENGTH`, and replace invisible and control characters."""
+    return "".join(
+        character if character.isprintable() else "\N{REPLACEMENT CHARACTER}"
+        for character in text[:MAX_MESSAGE_LENGTH]
+    )
 
 
 @dataclass

@@ -1,8 +1,12 @@
 """Export the Vietnamese names of all events, fields and codes as plain data.
 
 The standalone verifier has no event classes, and uses this data to describe events in words.
-The data is embedded in the verifier and never read from a bundle. A field's "form" says how to
-print its value, for example as a day or a number.
+The data is embedded in the verifier and never read from the evidence bundle that it checks.
+
+`records` maps each event topic or nested model to its fields, each as (label, form, names of its
+codes). The "form" says how to print a value: a name such as "day", the key of a nested model in
+`records`, or the kind of thing that a code refers to. "verbatim" text is never replaced by the name
+of a code. `natures` lists the topics that are not plain facts, such as decisions.
 """
 
 from collections.abc import Iterator
@@ -24,13 +28,13 @@ from ledger.kernel.fields import (
     EVENT,
     FOR_PROGRAMS,
     STREAM,
+    bare_type,
     label_of,
     marks_of,
-    names_something,
-    plain,
+    referenced_kinds,
 )
 from ledger.kernel.values import Value
-from ledger.questions.inspecting.overrides import OVERRIDE_KINDS
+from ledger.questions.inspecting.override_tracker import OVERRIDE_KINDS
 from ledger.rulebook.formulas import LeafType
 from ledger.rulebook.regulation import AWARDS, PARTY_LEVELS, SHIPPED, regulation
 
@@ -59,6 +63,7 @@ def glossary() -> Glossary:
     records: dict[str, Any] = {}
 
     def describe_model(model: type[Value]) -> str:
+        """Add a model and those nested in it to `records`, and return its key there."""
         key = getattr(model, "topic", f"{model.__module__}.{model.__name__}")
         if key not in records:
             fields = records[key] = {}
@@ -68,16 +73,22 @@ def glossary() -> Glossary:
         return key
 
     def form_of(field: FieldInfo) -> str:
+        """Return how to print a field's value; empty if it needs no special form."""
+        # The field's `Annotated` metadata, and every type inside its annotation.
         marks = [*marks_of(field, object), *_types(field.annotation)]
-        code = names_something(field)
-        forms = (form for mark, form in _FORMS if mark in marks)
-        inner = (describe_model(m) for m in marks if isinstance(m, type) and issubclass(m, Value))
-        hint = plain(field.annotation)
-        if get_origin(hint) is tuple and [*map(plain, get_args(hint))] == [int, int]:
+        reference = referenced_kinds(field)
+        hint = bare_type(field.annotation)
+        if get_origin(hint) is tuple and [*map(bare_type, get_args(hint))] == [int, int]:
             return "fraction"
-        return next(forms, "") or next(inner, code.kinds[0] if code else "")
+        for mark, form in _FORMS:
+            if mark in marks:
+                return form
+        referenced_kind = reference.kinds[0] if reference else ""  # such as "unit"
+        models = (mark for mark in marks if isinstance(mark, type) and issubclass(mark, Value))
+        return next(map(describe_model, models), referenced_kind)
 
     return {
+        # `describe_model` also fills `records`.
         "topics": {describe_model(kind): kind.viet_name for _, kind in sorted(TOPICS.items())},
         "natures": {t: kind.nature for t, kind in sorted(TOPICS.items()) if kind.nature != "FACT"},
         "records": records,

@@ -7,12 +7,12 @@ strings: the format in which the journal stores its events.
 import json
 from typing import Any, NoReturn
 
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.strict_parsing import MalformedText
 
-JSON_BYTES = 16_000_000
+MAX_JSON_BYTES = 16_000_000
 """The longest JSON text that is accepted, in bytes."""
 
-_DIGITS = 19
+_MAX_DIGITS = 19
 
 
 def canonical_json(value: object) -> bytes:
@@ -28,8 +28,8 @@ def canonical_json(value: object) -> bytes:
 
 def json_object(data: bytes, place: str) -> dict[str, Any]:
     """Parse a canonical JSON object. Raises MalformedText, naming `place`, for anything else."""
-    if len(data) > JSON_BYTES:
-        raise MalformedText(place, f"dài quá {JSON_BYTES} byte")
+    if len(data) > MAX_JSON_BYTES:
+        raise MalformedText(place, f"dài quá {MAX_JSON_BYTES} byte")
     try:
         value = json.loads(
             data.decode("utf-8"),
@@ -55,7 +55,7 @@ def json_object(data: bytes, place: str) -> dict[str, Any]:
 
 
 def _parse_integer(digits: str) -> int:
-    if len(digits) > _DIGITS:
+    if len(digits) > _MAX_DIGITS:
         raise ValueError("số quá lớn")
     return int(digits)
 

@@ -1,4 +1,4 @@
-"""The bundle's Vietnamese README, and instructions to verify it with other programs."""
+"""Vietnamese instructions for verifying an evidence bundle, with our verifier or others."""
 
 from collections.abc import Collection, Mapping
 
@@ -15,17 +15,21 @@ def readme(
     withheld: Collection[int],
     erasures: Mapping[int, int],
 ) -> bytes:
-    """Return README.vi.md."""
+    """Return README.vi.md for the bundle that the event at `made_position` recorded.
+
+    `withheld` are the positions whose free-text reasons are left out. `erasures` maps each
+    position whose reasons were erased to the position of the erasure order.
+    """
     subject = f"điểm của đơn vị {scope['unit']}, năm thi đua {scope['season']}"
     if "dispute" in scope:
         subject = f"ý kiến khác nhau {scope['dispute']} ({subject})"
     codes = "\n".join(f"- {code}: {says}" for code, says in sorted(VERDICTS.items()))
-    left = ""
+    omissions = ""
     if withheld:
         positions = ", ".join(map(str, sorted(withheld)))
-        left += f"\nKhông kèm phần ghi lý do của sự kiện {positions}.\n"
+        omissions += f"\nKhông kèm phần ghi lý do của sự kiện {positions}.\n"
     for position, order in sorted(erasures.items()):
-        left += (
+        omissions += (
             f"\nPhần ghi lý do của sự kiện {position} đã xóa theo quyết định, sự kiện {order}.\n"
         )
     return f"""\
@@ -50,7 +54,7 @@ của người khác nêu trong INTEROP.md.
 Mã thoát; nặng nhất thắng, theo thứ tự 4, 1, 3, 2, 5, 0:
 
 {codes}
-{left}
+{omissions}
 ## Trong gói
 
 - `manifest.json`: gói về việc gì, có những tệp nào, mã SHA-256 của từng tệp

@@ -1,12 +1,14 @@
 """Select the events that a bundle about a score or a disagreement must contain.
 
-These are complete streams: the scorecard, its criteria, results submitted by other offices,
-everything that affects eligibility, the unit's awards and disagreements, the reprimands that
-changed the score, the season, the issue of its office's own regulations, and the event from which
-on entries exist. Of other streams only single events are added: see `story_of`.
+A bundle is a zip with which an outsider verifies events offline. It has these complete streams: the
+scorecard, its criteria, results submitted by other offices, everything that affects eligibility,
+the unit's awards and disagreements, the reprimands that changed the score, the season, the issue of
+its office's own regulations, and the transparency log's stream, which records when signed entries
+began. Of other streams only single events are added, the bundle's "story": see `story_of`.
 
-A bundle is a zip with which an outsider verifies events offline, and its story is those single
-events. An override is a command that voids or changes what was already recorded.
+An override is a command that voids or changes what was already recorded. Each of its links pairs an
+overriding `event` with the `earlier` one, and with a `dependent` event that had relied on it. A
+`Reckoning` reads the events up to a point in time (`cut`).
 """
 
 import json
@@ -22,7 +24,7 @@ from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.issued_regulation import IssuedRegulation
 from ledger.aggregates.log import Log
 from ledger.aggregates.meeting import MeetingHeld
-from ledger.aggregates.objection import EntryObjected, Objections, is_objected_with
+from ledger.aggregates.objection import EntryObjected, Objections, is_covered_by_objection
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import (
@@ -39,20 +41,21 @@ from ledger.journal.reckoning import Reckoning
 from ledger.journal.signed_events import SealedEvent
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, NameCorrected
 from ledger.ledger import Ledger
-from ledger.projections.eligibility import streams_about
+from ledger.projections.eligibility import eligibility_streams
 from ledger.projections.events import cluster_of
 from ledger.projections.history import units_of
-from ledger.questions.inspecting.overrides import Override, OverrideLink, overrides_in
+from ledger.questions.inspecting.override_tracker import OverrideLink
+from ledger.questions.inspecting.overrides import Override, overrides_in
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.regulation import SHIPPED
 
 _REFERENCES = ("because_of", "relies_on", "causation", "withdrawal")
 """Fields, of facts or envelope, that contain positions of other events."""
-_FEW = 5
+_MAX_NAMED_UNITS = 5
 """The names of an event's units are included only if it has at most this many."""
 
 
-def streams_shown(
+def streams_for_bundle(
     ledger: Ledger, season: str, unit: str, dispute: str | None, cut: Cut
 ) -> list[str]:
     """Return the complete streams for a bundle about a unit's score or a disagreement."""
@@ -60,8 +63,8 @@ def streams_shown(
     history = ledger.journal.histories([card], cut)[card]
     papers = reprimands_in(ledger.reckoning(cut), season, {unit}) if history else ()
     streams = [
-        *_about(ledger, season, unit, cut),
-        *_named_by(history),
+        *_streams_about_unit(ledger, season, unit, cut),
+        *_streams_named_by(history),
         *(ReprimandBatch.stream_id(p.season, p.batch) for p in papers if p.lines),
         *_regulations(ledger, season, cut),
         Evidence.stream_id(season, unit),
@@ -96,8 +99,10 @@ def story_of(
 
     links: list[OverrideLink] = []
     for override in overrides_in(reckoning, season, [Scorecard.stream_id(season, unit)]):
-        near_links = [*selection.concerning_links(override, unit, full_streams)]
-        links += near_links or (override.links if moves(override) else ())
+        if relevant_links := list(selection.relevant_links(override, unit, full_streams)):
+            links += relevant_links
+        elif moves(override):
+            links += override.links
     selection.add([event for link in links for event in (link.event, link.earlier) if event])
     selection.add_references()
     selection.add_objections_and_names(maker)
@@ -111,7 +116,7 @@ def story_of(
                 kind=link.kind,
                 event=link.event.position,
                 earlier=link.earlier.position if link.earlier else None,
-                rested=link.rested.position if link.rested else None,
+                rested=link.dependent.position if link.dependent else None,
             )
             for link in links
         ),
@@ -154,7 +159,7 @@ class _StorySelection:
         meetings = _events_of_streams(self._reckoning, streams)
         self.add([event for event in meetings if type(event.facts) is MeetingHeld])
 
-    def concerning_links(
+    def relevant_links(
         self, override: Override, unit: str, full_streams: Sequence[str]
     ) -> Iterator[OverrideLink]:
         """Yield an override's links that touch the unit, its streams or a selected event."""
@@ -164,7 +169,9 @@ class _StorySelection:
                 unit in units_of(target)
                 or target.position in self.events
                 or link.event.stream in full_streams
-                or (not override.units and link.rested and link.rested.position in self.events)
+                or (
+                    not override.units and link.dependent and link.dependent.position in self.events
+                )
             ):
                 yield link
 
@@ -173,19 +180,19 @@ class _StorySelection:
         positions: set[int] = set()
         for event in self.events.values():
             positions.update(_references(event.model_dump(mode="json", exclude_none=True)))
-        self.add(self._reckoning.chosen(positions))
+        self.add(self._reckoning.events_at(positions))
 
     def add_objections_and_names(self, maker: str) -> None:
         """Add the objections to selected events, and the events that name their organisations."""
         reckoning = self._reckoning
         history = _events_of_streams(reckoning, reckoning.streams(Objections.stream_prefix()))
         objections = [event for event in history if type(event.facts) is EntryObjected]
-        targets = reckoning.chosen({objection.facts.entry for objection in objections})
+        targets = reckoning.events_at({objection.facts.entry for objection in objections})
         entries = {event.position: event for event in targets}
 
         def is_relevant(objection: AnyRecorded) -> bool:
             return any(
-                is_objected_with(event, entries[objection.facts.entry], objection.by.body)
+                is_covered_by_objection(event, entries[objection.facts.entry], objection.by.body)
                 for event in self.events.values()
             )
 
@@ -215,7 +222,9 @@ def _bodies(event: AnyRecorded) -> Iterator[str | None]:
         (event.corrects or event).by.body,
         cluster_of(event),
     )
-    yield from units if len(units := units_of(event)) <= _FEW else ()
+    units = units_of(event)
+    if len(units) <= _MAX_NAMED_UNITS:
+        yield from units
 
 
 def is_of_season(stream: str, season: str) -> bool:
@@ -229,14 +238,14 @@ def is_of_season(stream: str, season: str) -> bool:
     return codes[0] == season and (whole_season or (len(codes) > 1 and kind != "role"))
 
 
-def _about(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
+def _streams_about_unit(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[str]:
     """Yield the streams of a unit's eligibility, and all ratings and disagreements that name it.
 
     They must be complete, or a verifier would mistake one event of a rating for its final
     state.
     """
     disputes = ledger.journal.streams(Dispute.stream_prefix(season), cut)
-    streams = [*streams_about(ledger.journal, season, unit, cut), *disputes]
+    streams = [*eligibility_streams(ledger.journal, season, unit, cut), *disputes]
     for stream, history in ledger.journal.histories(streams, cut).items():
         is_shared = PartyRating.owns(stream) or Dispute.owns(stream)
         if not is_shared or any(unit in units_of(r) for r in history):
@@ -250,7 +259,7 @@ def _regulations(ledger: Ledger, season: str, cut: Cut) -> Iterator[str]:
             yield IssuedRegulation.stream_id(adoption.regulation)
 
 
-def _named_by(history: Iterable[AnyRecorded]) -> Iterator[str]:
+def _streams_named_by(history: Iterable[AnyRecorded]) -> Iterator[str]:
     """Yield the streams that the scorecard's events name: criteria, disagreements, reprimands."""
     for recorded in history:
         match recorded.facts:
@@ -259,7 +268,8 @@ def _named_by(history: Iterable[AnyRecorded]) -> Iterator[str]:
             case ReprimandApplied(reprimand=batch):
                 yield batch
             case CouncilScoreDetermined(dispute=dispute, reprimands=cited):
-                yield from (dispute,) if dispute else ()
+                if dispute:
+                    yield dispute
                 yield from (reprimand.batch for reprimand in cited)
 
 
@@ -276,4 +286,7 @@ def _references(envelope: dict[str, Any]) -> Iterator[int]:
     for fields in (envelope, envelope["facts"]):
         for name in _REFERENCES:
             value = fields.get(name)
-            yield from value if isinstance(value, list) else () if value is None else (value,)
+            if isinstance(value, list):
+                yield from value
+            elif value is not None:
+                yield value

@@ -1,5 +1,8 @@
 """Check the RFC 3161 timestamp of a bundle's checkpoint: its content, its time and its signer.
 
+A bundle is a set of files (`parts`) with which a score can be verified offline. Its checkpoint, or
+"note", is the signed size and root hash of the log, which witnesses cosign.
+
 DER is parsed strictly. Without trusted root certificates, only the content and the time are
 compared, and the signer is not checked. (RFC 3161, 2.4.2; RFC 5652, 5.)
 """
@@ -17,8 +20,8 @@ from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa
 
 from ledger.audit.evidence.checkpoint_checks import CHECKPOINT, Tree
 from ledger.audit.evidence.findings import TAMPERED, UNDECIDED, UNTRUSTED, BundleFindings
-from ledger.audit.evidence.times import WRONG, moment
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.audit.evidence.times import MAX_CLOCK_ERROR, format_posix_time
+from ledger.proofs.merkle.strict_parsing import MalformedText
 
 STAMP = "checkpoint.tsr"
 
@@ -38,15 +41,18 @@ _MESSAGE_DIGEST = bytes.fromhex("2a864886f70d010904")
 _INSTANT = re.compile(rb"\d{14}(?:\.\d{1,6})?Z")
 _GRANTED = (b"\x00", b"\x01")
 """The response statuses "granted" and "grantedWithMods"."""
-_CHAIN = 5
+_MAX_CHAIN_LENGTH = 5
 """The longest certificate chain that is followed."""
 
 
 @dataclass(frozen=True)
 class Stamp:
-    """The content of a timestamp and the data needed to verify it; `at` is in POSIX seconds."""
+    """A parsed timestamp; `issued_at` is in POSIX seconds, and `imprint` is the stamped SHA-256.
 
-    at: int
+    `signature` covers `attributes`, which hold the `digest` hash of `info`, the DER TSTInfo.
+    """
+
+    issued_at: int
     imprint: bytes
     info: bytes
     certificates: tuple[bytes, ...]
@@ -58,7 +64,7 @@ class Stamp:
 def check_stamp(
     parts: dict[str, bytes], tree: Tree, roots: bytes | None, findings: BundleFindings
 ) -> None:
-    """Report a timestamp that is for another note, older than the note, or not trusted.
+    """Report a timestamp that is for another note, predates a cosignature, or is untrusted.
 
     `roots` are PEM certificates of authorities that the reader trusts.
     """
@@ -73,8 +79,8 @@ def check_stamp(
         return
     if stamp.imprint != sha256(parts[CHECKPOINT]).digest():
         findings.add(TAMPERED, STAMP, "là dấu trên một điểm kiểm khác")
-    witness_times = tree.opened.witnessed if tree.opened is not None else {}
-    if any(seconds > stamp.at + WRONG for seconds in witness_times.values()):
+    witness_times = tree.opened.cosigning_times if tree.opened is not None else {}
+    if any(seconds > stamp.issued_at + MAX_CLOCK_ERROR for seconds in witness_times.values()):
         findings.add(TAMPERED, STAMP, "mang giờ sớm hơn chữ ký nhân chứng mà nó đóng dấu")
     if roots is None:
         says = "chưa kiểm chữ ký của nơi cấp: đưa chứng thư gốc vào bằng --tsa"
@@ -86,46 +92,46 @@ def check_stamp(
         return
     else:
         says = f"do {authority} cấp"
-    findings.remark(STAMP, f"dấu thời gian lúc {moment(stamp.at)}, {says}")
+    findings.remark(STAMP, f"dấu thời gian lúc {format_posix_time(stamp.issued_at)}, {says}")
 
 
 def read_stamp(data: bytes) -> Stamp:
     """Parse a timestamp authority's response. Raises MalformedText if it has no timestamp."""
-    (response,) = _items(data)
-    status, token = _inside(response, _SEQUENCE, 2)
-    if _inside(status, _SEQUENCE)[0][2:] not in _GRANTED:
+    (response,) = _der_values(data)
+    status, token = _der_children(response, _SEQUENCE, 2)
+    if _der_children(status, _SEQUENCE)[0][2:] not in _GRANTED:
         raise MalformedText(STAMP, "nơi cấp giờ đã từ chối")
-    kind, signed_data = _inside(token, _SEQUENCE, 2)
-    if _content(kind, _OID) != _SIGNED_DATA:
+    kind, signed_data = _der_children(token, _SEQUENCE, 2)
+    if _der_content(kind, _OID) != _SIGNED_DATA:
         raise MalformedText(STAMP, "không phải dữ liệu có chữ ký (CMS)")
-    _, _, holder, *rest = _inside(_inside(signed_data, _PART_0, 1)[0], _SEQUENCE)
-    kind, content = _inside(holder, _SEQUENCE, 2)
-    if _content(kind, _OID) != _STAMP_INFO or not rest:
+    _, _, holder, *rest = _der_children(_der_children(signed_data, _PART_0, 1)[0], _SEQUENCE)
+    kind, content = _der_children(holder, _SEQUENCE, 2)
+    if _der_content(kind, _OID) != _STAMP_INFO or not rest:
         raise MalformedText(STAMP, "không phải dấu thời gian")
-    info = _content(_inside(content, _PART_0, 1)[0], _OCTETS)
-    certificates = _inside(rest[0], _PART_0) if rest[0][0] == _PART_0 else []
-    (signer,) = _inside(rest[-1], _SET, 1)
-    _, _, digest, attributes, _, signature, *_ = _inside(signer, _SEQUENCE)
-    _, _, imprint, _, time, *_ = _inside(info, _SEQUENCE)
-    imprint_algorithm, imprint_hash = _inside(imprint, _SEQUENCE, 2)
-    algorithm = _content(_inside(digest, _SEQUENCE)[0], _OID)
+    info = _der_content(_der_children(content, _PART_0, 1)[0], _OCTETS)
+    certificates = _der_children(rest[0], _PART_0) if rest[0][0] == _PART_0 else []
+    (signer,) = _der_children(rest[-1], _SET, 1)
+    _, _, digest, attributes, _, signature, *_ = _der_children(signer, _SEQUENCE)
+    _, _, imprint, _, time, *_ = _der_children(info, _SEQUENCE)
+    imprint_algorithm, imprint_hash = _der_children(imprint, _SEQUENCE, 2)
+    algorithm = _der_content(_der_children(digest, _SEQUENCE)[0], _OID)
     if (
-        _content(_inside(imprint_algorithm, _SEQUENCE)[0], _OID) != _SHA256
+        _der_content(_der_children(imprint_algorithm, _SEQUENCE)[0], _OID) != _SHA256
         or algorithm not in _DIGESTS
     ):
         raise MalformedText(STAMP, "thuật toán băm không được dùng")
     return Stamp(
-        _instant(_content(time, _TIME)),
-        _content(imprint_hash, _OCTETS),
+        _instant(_der_content(time, _TIME)),
+        _der_content(imprint_hash, _OCTETS),
         info,
         tuple(certificates),
         _DIGESTS[algorithm],
         attributes,
-        _content(signature, _OCTETS),
+        _der_content(signature, _OCTETS),
     )
 
 
-def _items(data: bytes) -> Iterator[bytes]:
+def _der_values(data: bytes) -> Iterator[bytes]:
     """Yield consecutive DER values, each with its tag and length."""
     offset = 0
     while offset < len(data):
@@ -141,7 +147,7 @@ def _items(data: bytes) -> Iterator[bytes]:
         offset = end
 
 
-def _content(value: bytes, tag: int) -> bytes:
+def _der_content(value: bytes, tag: int) -> bytes:
     """Return the content of a DER value. Raises MalformedText if it has another tag."""
     if not value or value[0] != tag:
         raise MalformedText(STAMP, f"thiếu giá trị DER loại 0x{tag:02x}")
@@ -149,9 +155,9 @@ def _content(value: bytes, tag: int) -> bytes:
     return value[size:]
 
 
-def _inside(value: bytes, tag: int, many: int | None = None) -> list[bytes]:
+def _der_children(value: bytes, tag: int, many: int | None = None) -> list[bytes]:
     """Return the DER values inside one: exactly `many` if that is given, else at least one."""
-    values = list(_items(_content(value, tag)))
+    values = list(_der_values(_der_content(value, tag)))
     if not values or many not in {None, len(values)}:
         raise MalformedText(STAMP, f"giá trị DER có {len(values)} phần")
     return values
@@ -172,15 +178,17 @@ def _trusted_authority(stamp: Stamp, roots: bytes) -> str | None:
     try:
         anchors = x509.load_pem_x509_certificates(roots)
         certificates = [x509.load_der_x509_certificate(der) for der in stamp.certificates]
-        attributes = [_inside(der, _SEQUENCE, 2) for der in _inside(stamp.attributes, _PART_0)]
-        attributes_by_kind = {_content(kind, _OID): value for kind, value in attributes}
+        attributes = [
+            _der_children(der, _SEQUENCE, 2) for der in _der_children(stamp.attributes, _PART_0)
+        ]
+        attributes_by_kind = {_der_content(kind, _OID): value for kind, value in attributes}
     except (ValueError, x509.InvalidVersion, Warning):  # where warnings are errors: a bad serial
         return None
     digest = hashes.Hash(stamp.digest())
     digest.update(stamp.info)
-    if attributes_by_kind.get(_MESSAGE_DIGEST) != _singleton_set(
-        _OCTETS, digest.finalize()
-    ) or attributes_by_kind.get(_CONTENT_TYPE) != _singleton_set(_OID, _STAMP_INFO):
+    if attributes_by_kind.get(_MESSAGE_DIGEST) != _singleton_set(_OCTETS, digest.finalize()):
+        return None
+    if attributes_by_kind.get(_CONTENT_TYPE) != _singleton_set(_OID, _STAMP_INFO):
         return None
     # The signature covers the attributes tagged as a SET, not as `[0]` (RFC 5652, 5.4).
     message = bytes([_SET]) + stamp.attributes[1:]
@@ -188,7 +196,7 @@ def _trusted_authority(stamp: Stamp, roots: bytes) -> str | None:
         if (
             _may_stamp(signer)
             and _is_stamp_signer(signer, stamp, message)
-            and _leads_to(signer, certificates, anchors, stamp.at)
+            and _has_trusted_chain(signer, certificates, anchors, stamp.issued_at)
         ):
             return signer.subject.rfc4514_string()
     return None
@@ -227,7 +235,7 @@ def _is_stamp_signer(certificate: x509.Certificate, stamp: Stamp, message: bytes
     return True
 
 
-def _leads_to(
+def _has_trusted_chain(
     certificate: x509.Certificate,
     intermediates: Sequence[x509.Certificate],
     anchors: Sequence[x509.Certificate],
@@ -235,7 +243,7 @@ def _leads_to(
 ) -> bool:
     """Return whether a chain valid at that time leads from a certificate to a trusted one."""
     when = datetime.fromtimestamp(seconds, UTC)
-    for _ in range(_CHAIN):
+    for _ in range(_MAX_CHAIN_LENGTH):
         if not certificate.not_valid_before_utc <= when <= certificate.not_valid_after_utc:
             return False
         if any(certificate == root or _is_issued_by(certificate, root) for root in anchors):

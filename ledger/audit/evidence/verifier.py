@@ -5,7 +5,11 @@
 
 It checks the manifest, the checkpoint, the reader's own checkpoint, each event, the streams, the
 times, the timestamp, and the recomputed score. It checks everything that can be read, and trusts
-nothing in the bundle. A case's archive is taken in place of a bundle (`archive`).
+nothing in the bundle. It also accepts an archive of a case's bundles (see `archive`).
+
+A bundle is a zip of events, with proofs that they are in a transparency log (a Merkle tree). A
+checkpoint is the log's signed size and root. The policy lists the keys that the reader trusts, and
+a pin is a checkpoint that the reader saved earlier. An account is the events told as prose.
 """
 
 import argparse
@@ -18,32 +22,32 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ledger.audit.evidence.account import report_of
-from ledger.audit.evidence.app_keys import check_keys, with_announced
+from ledger.audit.evidence.app_keys import check_keys, with_announced_keys
 from ledger.audit.evidence.archive import INDEX, check_archive
 from ledger.audit.evidence.checkpoint_checks import (
     CHECKPOINT,
     Tree,
     VerifierTrust,
-    bounds,
     check_age,
     check_pin,
+    parse_trust,
     tree_of,
-    trust_of,
+    witnessed_sizes,
 )
-from ledger.audit.evidence.claims import check_erased, check_made
-from ledger.audit.evidence.ends import check_ends
-from ledger.audit.evidence.events import EventChecks, Shown, check_streams
+from ledger.audit.evidence.claims import check_erased, check_making_event
+from ledger.audit.evidence.events import BundleEvent, EventChecks, check_streams
 from ledger.audit.evidence.findings import SOUND, TAMPERED, UNDECIDED, BundleFindings
+from ledger.audit.evidence.last_entries import check_last_entries
 from ledger.audit.evidence.manifest import MANIFEST, Manifest
 from ledger.audit.evidence.phrases import Glossary
 from ledger.audit.evidence.result import check_result
 from ledger.audit.evidence.stamps import check_stamp
-from ledger.audit.evidence.times import check_times, moment
-from ledger.audit.evidence.zip import BUNDLE_BYTES, unpack_zip
-from ledger.kernel.system_errors import why
+from ledger.audit.evidence.times import check_times, format_posix_time
+from ledger.audit.evidence.zip import MAX_BUNDLE_BYTES, unpack_zip
+from ledger.kernel.system_errors import os_error_reason
 from ledger.proofs.merkle.policy import printable
-from ledger.proofs.merkle.reading import TEXT_BYTES, MalformedText
-from ledger.proofs.signing.entry import ledger_of
+from ledger.proofs.merkle.strict_parsing import MAX_TEXT_BYTES, MalformedText
+from ledger.proofs.signing.entry import ledger_name_of
 from ledger.proofs.signing.signatures import verify
 
 LIMITS = (
@@ -51,7 +55,7 @@ LIMITS = (
     "ngoài các chuỗi đã trình đủ thì không còn sự kiện nào khác, cũng không chứng minh điều người "
     "ghi đã ghi là đúng sự thật"
 )
-"""What such a proof cannot show; printed with every verdict."""
+"""What such a proof cannot show; printed for every bundle whose checkpoint can be parsed."""
 
 
 @dataclass(frozen=True)
@@ -74,7 +78,7 @@ def check_bundle(data: bytes, asked: VerifierInput) -> BundleFindings:
     """Return all findings about a bundle or an archive. Never raises because of its content."""
     findings = BundleFindings()
     try:
-        trust = trust_of(asked.policy, verify)
+        trust = parse_trust(asked.policy, verify)
     except MalformedText as malformed:
         findings.add(UNDECIDED, "chính sách", malformed)
         return findings
@@ -87,19 +91,21 @@ def check_bundle(data: bytes, asked: VerifierInput) -> BundleFindings:
         return findings
     if INDEX in parts and MANIFEST not in parts:
         check_archive(
-            parts, lambda content, report: _check_one(content, asked, trust, report), findings
+            parts,
+            lambda content, report: _check_single_bundle(content, asked, trust, report),
+            findings,
         )
     else:
-        _check_one(parts, asked, trust, findings)
+        _check_single_bundle(parts, asked, trust, findings)
     return findings
 
 
-def _check_one(
+def _check_single_bundle(
     bundle: bytes | dict[str, bytes],
     inputs: VerifierInput,
     trust: VerifierTrust,
     findings: BundleFindings,
-) -> list[Shown]:
+) -> list[BundleEvent]:
     """Add the findings about one bundle, packed or not; return its readable events."""
     try:
         parts = unpack_zip(bundle) if isinstance(bundle, bytes) else bundle
@@ -112,27 +118,27 @@ def _check_one(
     if CHECKPOINT in parts:
         tree = tree_of(parts[CHECKPOINT], CHECKPOINT, trust, findings)
     if tree is not None:
-        _check_named(tree, manifest, findings)
+        _check_origin_and_size(tree, manifest, findings)
         if inputs.max_age is not None:
             check_age(tree, inputs.now, inputs.max_age, findings)
         if inputs.pin is not None:
             check_pin(inputs.pin, inputs.consistency, parts, tree, trust, findings)
-    extended_trust = with_announced(parts, ledger_of(manifest.origin), trust)
-    events = EventChecks(parts, manifest, extended_trust, tree, findings).shown()
+    extended_trust = with_announced_keys(parts, ledger_name_of(manifest.origin), trust)
+    events = EventChecks(parts, manifest, extended_trust, tree, findings).check_all()
     check_keys(events, findings)
     check_streams(events, manifest, findings)
-    check_made(events, manifest, findings)
+    check_making_event(events, manifest, findings)
     check_erased(events, manifest, findings)
     if tree is None:
         check_times(events, (), {}, findings)
     else:
-        ends = check_ends(parts, tree, extended_trust, findings)
-        check_times(events, bounds(parts, tree, trust, findings), ends, findings)
+        ends = check_last_entries(parts, tree, extended_trust, findings)
+        check_times(events, witnessed_sizes(parts, tree, trust, findings), ends, findings)
         check_stamp(parts, tree, inputs.tsa, findings)
     check_result(parts, events, manifest, findings)
     if tree is not None:
-        _sum_up(tree, events, findings)
-    findings.checked.append((manifest.made, events))
+        _add_summary_remarks(tree, events, findings)
+    findings.checked.append((manifest.making_position, events))
     return events
 
 
@@ -149,23 +155,25 @@ def _check_files(parts: dict[str, bytes], manifest: Manifest, findings: BundleFi
         findings.add(TAMPERED, CHECKPOINT, "gói không có điểm kiểm")
 
 
-def _check_named(tree: Tree, manifest: Manifest, findings: BundleFindings) -> None:
+def _check_origin_and_size(tree: Tree, manifest: Manifest, findings: BundleFindings) -> None:
     """Compare the log and size in the manifest with those of the checkpoint."""
     checkpoint = tree.checkpoint
     if (checkpoint.origin, checkpoint.size) != (manifest.origin, manifest.size):
         findings.add(TAMPERED, MANIFEST, "nhật ký hoặc kích thước khác với điểm kiểm")
 
 
-def _sum_up(tree: Tree, events: Sequence[Shown], findings: BundleFindings) -> None:
+def _add_summary_remarks(
+    tree: Tree, events: Sequence[BundleEvent], findings: BundleFindings
+) -> None:
     """Add remarks on what was checked, who vouches for it, and what it does not prove."""
     checkpoint = tree.checkpoint
     findings.remark(
         "gói",
         f"{len(events)} sự kiện, dưới điểm kiểm {checkpoint.size} sự kiện của {checkpoint.origin}",
     )
-    witness_times = tree.opened.witnessed if tree.opened is not None else {}
+    witness_times = tree.opened.cosigning_times if tree.opened is not None else {}
     for name, seconds in witness_times.items():
-        findings.remark("nhân chứng", f"{printable(name)} đồng ký lúc {moment(seconds)}")
+        findings.remark("nhân chứng", f"{printable(name)} đồng ký lúc {format_posix_time(seconds)}")
     if tree.opened is not None and not witness_times:
         findings.remark("nhân chứng", "chính sách không đòi hỏi nhân chứng nào: chỉ nhật ký tự ký")
     findings.remark("giới hạn", LIMITS)
@@ -174,7 +182,7 @@ def _sum_up(tree: Tree, events: Sequence[Shown], findings: BundleFindings) -> No
 def main(argv: Sequence[str] | None = None, words: Glossary | None = None) -> int:
     """Verify the bundle named on the command line; return the exit status.
 
-    An account is offered if there are `words` for it; the single file has them.
+    `--account` is offered only with a glossary (`words`), which the standalone `verify.py` embeds.
     """
     sys.stdout.reconfigure(encoding="utf-8", errors="replace")  # type: ignore[union-attr]
     parser = argparse.ArgumentParser(
@@ -196,7 +204,7 @@ def main(argv: Sequence[str] | None = None, words: Glossary | None = None) -> in
     options = parser.parse_args(argv)
     if options.consistency is not None and options.pin is None:
         parser.error("--consistency chỉ dùng cùng --pin")
-    outside = Outside(options.policy, options.pin, options.consistency, options.tsa)
+    outside = VerifierInputPaths(options.policy, options.pin, options.consistency, options.tsa)
     findings = verify_bundle_file(options.bundle, outside, options.max_age, int(time.time()))
     sys.stdout.write(
         report_of(findings, words if words and options.account else None, as_json=options.json)
@@ -219,7 +227,7 @@ class _OneValue(argparse.Action):
         setattr(namespace, self.dest, values)
 
 
-class Outside(NamedTuple):
+class VerifierInputPaths(NamedTuple):
     """The paths of the files that the reader provides from outside the bundle."""
 
     policy: str
@@ -229,13 +237,13 @@ class Outside(NamedTuple):
 
 
 def verify_bundle_file(
-    bundle: str, outside: Outside, max_age: int | None, now: int
+    bundle: str, outside: VerifierInputPaths, max_age: int | None, now: int
 ) -> BundleFindings:
     """Return the findings about a bundle's file; an unreadable file is a finding too.
 
     `max_age` is in days, `now` in seconds of POSIX time.
     """
-    unread = BundleFindings()
+    read_errors = BundleFindings()
 
     def content(path: str | None, most: int) -> bytes | None:
         if path is None:
@@ -244,17 +252,17 @@ def verify_bundle_file(
             with Path(path).open("rb") as file:
                 data = file.read(most + 1)
         except (OSError, ValueError) as error:
-            says = why(error) if isinstance(error, OSError) else error
-            unread.add(UNDECIDED, path, f"không đọc được: {says}")
+            says = os_error_reason(error) if isinstance(error, OSError) else error
+            read_errors.add(UNDECIDED, path, f"không đọc được: {says}")
             return None
         if len(data) > most:
-            unread.add(UNDECIDED, path, f"lớn quá {most} byte")
+            read_errors.add(UNDECIDED, path, f"lớn quá {most} byte")
         return data
 
-    data = content(bundle, BUNDLE_BYTES)
-    policy, pin, proof, roots = (content(path, TEXT_BYTES) for path in outside)
-    if unread.code != SOUND or data is None or policy is None:
-        return unread
+    data = content(bundle, MAX_BUNDLE_BYTES)
+    policy, pin, proof, roots = (content(path, MAX_TEXT_BYTES) for path in outside)
+    if read_errors.code != SOUND or data is None or policy is None:
+        return read_errors
     seconds = None if max_age is None else max_age * 86_400
     return check_bundle(data, VerifierInput(policy, pin, proof, seconds, now, roots))
 

@@ -4,7 +4,7 @@ from ledger.audit.verification.documents import check_bundles
 from ledger.audit.verification.files import check_named_files
 from ledger.audit.verification.finding import REMARK, SIGNED, Discrepancy
 from ledger.audit.verification.replaying import replay
-from ledger.audit.verification.rows import what_is_erased
+from ledger.audit.verification.rows import erasure_findings
 from ledger.audit.verification.verifier import (
     QUICK_TAIL,
     Request,
@@ -21,7 +21,7 @@ __all__ = [
     "VerificationResult",
     "check_bundles",
     "check_named_files",
+    "erasure_findings",
     "replay",
     "verify_ledger",
-    "what_is_erased",
 ]

@@ -15,14 +15,14 @@ from psycopg.abc import Buffer
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL, Identifier
 
-from ledger.projections.folding import Copies
+from ledger.projections.folding import CopyBuffers
 from ledger.projections.projection import Rows, Table
 from ledger.projections.row_text import as_csv_rows
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import LIVE, all_tables
 
-SUMMED = PROJECTIONS
-"""The small read models too: a temporary table for each takes longer than their rows."""
+CHECKSUMMED_PROJECTIONS = PROJECTIONS
+"""All read models: even for a small one, a checksum is faster than a temporary table."""
 
 _SECRET = secrets.token_bytes(16)
 _COPY = SQL(
@@ -32,13 +32,13 @@ _COPY = SQL(
 
 
 def _checksum(rows: Iterable[Buffer]) -> int:
-    return sum(map(hash, map(_SECRET.__add__, rows)))
+    return sum(map(hash, map(_SECRET.__add__, rows)))  # `hash(_SECRET + row)` for each row
 
 
 class Checksums:
-    """Adds the rows of some tables to their checksums, and passes all other rows on."""
+    """A sink for rebuilt rows: it checksums those of the tables in `sums`, and forwards others."""
 
-    def __init__(self, sums: dict[str, int], others: Copies) -> None:
+    def __init__(self, sums: dict[str, int], others: CopyBuffers) -> None:
         """Take the checksums to add to, by the name of the table."""
         self._sums, self._others = sums, others
 
@@ -52,11 +52,18 @@ class Checksums:
 
 
 def live_checksums(connection: Connection[TupleRow]) -> dict[str, int]:
-    """Return the checksum of each live table; none if a table cannot be read so."""
+    """Return the checksum of each live table that has exactly its declared columns.
+
+    The result is empty if any table cannot be read.
+    """
     try:
         with connection.transaction():
-            tables = [t for t in all_tables(SUMMED) if _has_its_columns(connection, t)]
-            return {t.name: _checksum(_live_rows(connection, t)) for t in tables}
+            tables = [
+                table
+                for table in all_tables(CHECKSUMMED_PROJECTIONS)
+                if _has_its_columns(connection, table)
+            ]
+            return {table.name: _checksum(_live_rows(connection, table)) for table in tables}
     except psycopg.ProgrammingError, psycopg.DataError:  # the comparison of rows says why
         return {}
 

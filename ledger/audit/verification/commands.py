@@ -1,7 +1,9 @@
 """Check the stored commands against the events that they claim to have recorded.
 
-`ledger.commands` stores each command's first and last position, and a retried command is
-answered with those events. `Marks` holds a hash of each event's command, by position.
+`ledger.commands` stores each command's first and last position (an upload has a `file` instead),
+and a retried command is answered with those events. `Marks` holds, for each position above
+`marks.after`, a hash of the command that the event names. `take_events` clears the hashes that
+match a stored command; any left over have no such command.
 """
 
 from collections.abc import Iterator
@@ -17,7 +19,7 @@ from ledger.english.phrases import phrase
 
 _FETCH = 1_000
 _NO_POSITION = 2**63 - 1
-"""Stands for the first position of a command that has none."""
+"""Replaces a null first position. It exceeds every last position, so the command is reported."""
 
 
 def _commands(connection: Connection[TupleRow], after: int) -> Iterator[tuple[str, str, int, int]]:
@@ -35,7 +37,7 @@ def _commands(connection: Connection[TupleRow], after: int) -> Iterator[tuple[st
 def mark_commands(connection: Connection[TupleRow], marks: Marks) -> bool:
     """Mark at each position the command that claims it; return whether no two claim the same one.
 
-    False as well if a command cannot be read: `check_commands` reads them again and reports it.
+    False as well if a command is out of range or unreadable. `check_commands` reports the cause.
     """
     try:
         with connection.transaction():

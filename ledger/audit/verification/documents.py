@@ -16,9 +16,9 @@ from ledger.audit.verification.finding import Discrepancy, at_event
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.mapper import decode
-from ledger.journal.signed_events import wrong_ends
+from ledger.journal.signed_events import misstated_stream_ends
 from ledger.kernel.events import AnyRecorded
-from ledger.questions.disagreements.hearing import as_frozen, digest, reproduce_hearing
+from ledger.questions.disagreements.hearing import as_frozen, hearing_file_digest, reproduce_hearing
 
 
 def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Iterator[Discrepancy]:
@@ -33,7 +33,7 @@ def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Ite
         location = phrase(
             "{stream}, vị trí {position}", stream=frozen.stream, position=frozen.position
         )
-        if digest(facts.file) != facts.sha256:
+        if hearing_file_digest(facts.file) != facts.sha256:
             yield Discrepancy(
                 "hearing files", location, phrase("mã SHA-256 không phải là của hồ sơ đã chốt")
             )
@@ -53,8 +53,8 @@ def check_hearing_files(connection: Connection[TupleRow], after: int = 0) -> Ite
 
 
 def check_bundles(connection: Connection[TupleRow], after: int = 0) -> Iterator[Discrepancy]:
-    """Find evidence bundles that were recorded with another last event of a stream than it had."""
-    for position, stream, recorded, version in wrong_ends(connection, after):
+    """Find bundle events that misstate a stream's last version or leaf at their position."""
+    for position, stream, recorded, version in misstated_stream_ends(connection, after):
         says = phrase(
             "nói chuỗi {stream} kết thúc ở phiên bản {recorded}; khi đó nó ở {version}, hoặc mục "
             "ký là mục khác",

@@ -1,8 +1,12 @@
-"""Earlier logs of a ledger that was restored from a backup older than its log.
+"""Verify a restored ledger against the transparency logs that it had before the restore.
 
-Such a ledger recorded that a successor log began (`SuccessorBegun`). It must still match the
-earlier log up to the last event that both have. The later events are lost, and every verification
-mentions them.
+A ledger restored from a backup older than its Merkle log begins a new log (`SuccessorBegun`). If
+the log had 120 events and the backup 100, the ledger must still match the earlier log up to event
+100. The other 20 are lost, and every verification mentions them.
+
+A "tree" is a log's size and root as some `holder` kept them; a "bound", the time by which witnesses
+saw a size; "tiles", the published files of hashes; a "promise", the position and leaf hash filed
+when an event was confirmed. `marks` holds the leaf hashes of the events above `marks.after`.
 """
 
 from collections.abc import Iterator, Sequence
@@ -20,15 +24,16 @@ from ledger.audit.verification.tree import KeptTree
 from ledger.english.phrases import phrase
 from ledger.journal.log_history import log_history, successors
 from ledger.kernel.bilingual import join_messages
-from ledger.log.succession import common_part, earlier, promise_file_of
+from ledger.log.succession import earlier_logs, last_shared_position, log_name_of, promise_file_of
 from ledger.log.view import LogView
 from ledger.proofs.merkle.note import Verify
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proofs import root_from_tiles
-from ledger.proofs.merkle.reading import HASH_BYTES, MalformedText, MerkleError, bytes_of
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MalformedText, MerkleError, parse_base64
 from ledger.proofs.signing.promises import every_promise
 
-BEGAN = "việc mở nhật ký mới"
+SUCCESSOR_HOLDER = "việc mở nhật ký mới"
+"""The `holder` of the tree that a `SuccessorBegun` event itself records."""
 
 
 def successor_logs(connection: Connection[TupleRow]) -> tuple[SuccessorBegun, ...]:
@@ -41,7 +46,7 @@ def successor_logs(connection: Connection[TupleRow]) -> tuple[SuccessorBegun, ..
     return ()
 
 
-def recovered_keys(connection: Connection[TupleRow]) -> list[str]:
+def recovered_key_remarks(connection: Connection[TupleRow]) -> list[str]:
     """Return a remark on each of the application's keys that its previous key did not sign."""
     with suppress(ValueError, LookupError, RecursionError):
         return [
@@ -72,65 +77,71 @@ def add_earlier_logs(
     """
     if not successions:
         return checkpoints
-    everything = [*checkpoints.kept]
+    all_trees = [*checkpoints.trees]
     findings = [*checkpoints.findings]
-    missing: list[KeptTree] = []
-    for directory in earlier(view.directory):
-        old = LogView(directory, verify)
-        old_checkpoints = read_earlier_log(old, policy, verify)
-        everything += old_checkpoints.kept
-        findings += [*old_checkpoints.findings, *_check_tiles(old, old_checkpoints.kept)]
+    for directory in earlier_logs(view.directory):
+        old_log = LogView(directory, verify)
+        old_checkpoints = read_earlier_log(old_log, policy, verify)
+        all_trees += old_checkpoints.trees
+        findings += [*old_checkpoints.findings, *_check_tiles(old_log, old_checkpoints.trees)]
     shared_trees: list[KeptTree] = []
-    for tree in everything:
-        counts = tree.size <= _shared_size(tree.log, successions, tree.size)
-        (shared_trees if counts else missing).append(tree)
-    for event in successions:
+    lost_trees: list[KeptTree] = []
+    for tree in all_trees:
+        if _ledger_must_have(tree.log, tree.size, successions):
+            shared_trees.append(tree)
+        else:
+            lost_trees.append(tree)
+    for event in successions:  # each records the tree of the events that both logs share
         with suppress(MerkleError):
-            shared_trees.append(
-                KeptTree(BEGAN, event.position, bytes_of(event.root, BEGAN, HASH_BYTES))
-            )
+            root = parse_base64(event.root, SUCCESSOR_HOLDER, HASH_BYTES)
+            shared_trees.append(KeptTree(SUCCESSOR_HOLDER, event.position, root))
+    # `accepted` are the trees with enough trusted signatures; `trusted` is the largest of them.
     accepted_trees = [tree for tree in checkpoints.accepted if tree in shared_trees]
     return replace(
         checkpoints,
-        kept=shared_trees,
+        trees=shared_trees,
         accepted=accepted_trees,
         trusted=max(accepted_trees, key=lambda tree: tree.size, default=None),
         bounds=[
             bound
             for bound in checkpoints.bounds
-            if bound.size <= _shared_size(checkpoints.bound_by[bound], successions, bound.size)
+            if _ledger_must_have(checkpoints.log_by_bound[bound], bound.size, successions)
         ],
         findings=findings,
         remarks=[
             *checkpoints.remarks,
-            *(_successor_remark(event, missing) for event in successions),
+            *(_successor_remark(event, lost_trees) for event in successions),
         ],
     )
 
 
-def _shared_size(log: str, successions: Sequence[SuccessorBegun], size: int) -> int:
-    """Return how many events of a log of this size the ledger must have."""
-    part = common_part(log, successions)
-    return size if part is None else min(part, size)
+def _ledger_must_have(log: str, size: int, successions: Sequence[SuccessorBegun]) -> bool:
+    """Return whether the first `size` events of a log all belong to this ledger's history."""
+    last_shared = last_shared_position(log, successions)  # None for the current log
+    return last_shared is None or size <= last_shared
 
 
-def _successor_remark(event: SuccessorBegun, missing: Sequence[KeptTree]) -> str:
-    """Return a remark on a successor log, the lost events, and newly discovered ones."""
+def _successor_remark(event: SuccessorBegun, lost_trees: Sequence[KeptTree]) -> str:
+    """Say which log succeeded which (`origin` and `before`), and what was lost.
+
+    Add a warning if the old log is now larger than was `seen` when the event was recorded: another
+    copy of the ledger recorded more, or is still writing to it.
+    """
     says = phrase(
         "nhật ký {origin} nối tiếp nhật ký {before} từ sau sự kiện số {position}: {lacks}",
         origin=event.origin,
         before=event.before,
         position=event.position,
-        lacks=event.lacks,
+        lacks=event.loss_description,
     )
     known_size = max((tree.size for tree in event.seen), default=event.position)
-    later = [tree for tree in missing if tree.log == event.before and tree.size > known_size]
-    if later:
-        largest = max(later, key=lambda tree: tree.size)
+    larger = [tree for tree in lost_trees if tree.log == event.before and tree.size > known_size]
+    if larger:
+        largest = max(larger, key=lambda tree: tree.size)
         addition = phrase(
             "; nay {who} có {size} sự kiện: một bản khác của sổ đã ghi nhiều hơn, hoặc vẫn đang "
             "ghi tiếp nhật ký cũ",
-            who=largest.who,
+            who=largest.holder,
             size=largest.size,
         )
         says = join_messages("", [says, addition])
@@ -139,9 +150,9 @@ def _successor_remark(event: SuccessorBegun, missing: Sequence[KeptTree]) -> str
 
 def _check_tiles(old: LogView, trees: Sequence[KeptTree]) -> Iterator[Discrepancy]:
     """Find published tiles of an earlier log that differ from the trees that it signed."""
-    for tree in {
-        tree.size: tree for tree in trees if tree.who.startswith(phrase("điểm kiểm"))
-    }.values():
+    # Only published checkpoints ("điểm kiểm"), not the states of the signer or of witnesses.
+    checkpoints = {tree.size: tree for tree in trees if tree.holder.startswith(phrase("điểm kiểm"))}
+    for tree in checkpoints.values():
         with suppress(MerkleError):  # missing tiles prove nothing
             if root_from_tiles(tree.size, old.tile) != tree.root:
                 says = phrase(
@@ -154,14 +165,18 @@ def _check_tiles(old: LogView, trees: Sequence[KeptTree]) -> Iterator[Discrepanc
 def check_earlier_promises(
     marks: Marks, view: LogView, successions: Sequence[SuccessorBegun]
 ) -> Iterator[Discrepancy]:
-    """Find broken promises of an earlier log, for the events that both logs have."""
-    for directory in earlier(view.directory) if successions else ():
+    """Find broken promises of earlier logs, each up to the lowest position of a later restore."""
+    if not successions:
+        return
+    lowest_restore = min(event.position for event in successions)
+    for directory in earlier_logs(view.directory):
         file = promise_file_of(directory)
+        origin = log_name_of(directory)  # None for the first log, which every restore follows
+        last_shared = (origin and last_shared_position(origin, successions)) or lowest_restore
         with suppress(FileNotFoundError):
-            part = min(event.position for event in successions)
             try:
                 for position, leaf in every_promise(file, file.stat().st_size):
-                    if marks.after < position <= part and marks.leaf(position) != leaf:
+                    if marks.after < position <= last_shared and marks.leaf(position) != leaf:
                         says = phrase("không phải mục đã hứa")
                         yield Discrepancy(FORK, at_event(position), says)
             except MalformedText as malformed:

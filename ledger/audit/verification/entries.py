@@ -1,7 +1,9 @@
-"""Check each event against its entry, the record of it that the application signed.
+"""Check each stored event against its entry, the record of it that the application signed.
 
-An entry has a salted hash (commitment) of the event, and links to the hash (leaf) of the
-stream's previous entry.
+An entry has these fields: `c`, a salted hash (commitment) of the event; `p`, the hash (leaf) of the
+stream's previous entry; `oid`, the stream's name hashed with a key of that stream; `ov`, the
+version in the stream; `at`, the recording time; `k`, the signing key's id; and the signature `sig`.
+An "origin" is the name of the transparency log, the Merkle tree of all entries.
 
 Whoever has the application's key can replace events and entries together. That shows only in the
 log, its witnesses and the checkpoints that others keep.
@@ -17,22 +19,22 @@ from psycopg.rows import TupleRow
 from ledger.audit.verification.finding import at_event
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
-from ledger.log.announced import with_announced
 from ledger.log.entry_checks import Trust
+from ledger.log.key_rotation import with_announced_keys
 from ledger.proofs.merkle.keys import VerifierKey
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.strict_parsing import MalformedText
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import Entry, commitment_to, instant, oid_of
 from ledger.proofs.signing.keys import origin_of
 from ledger.proofs.signing.signatures import verify
 
 Verify = Callable[[bytes, bytes, bytes], bool]
-Says = tuple[str, str]
+LocatedMessage = tuple[str, str]
 """The place, and in Vietnamese what is wrong there."""
 
 
 class SignedRow(NamedTuple):
-    """An event with its entry and its stream's key, each None if it is missing."""
+    """A stored event (`state` is its bytes), with its entry, leaf and stream key, or None."""
 
     position: int
     stream: str
@@ -46,35 +48,44 @@ class SignedRow(NamedTuple):
 
 
 def trust_in_keys(connection: Connection[TupleRow], apps: Sequence[VerifierKey]) -> Trust:
-    """Return which keys may sign where: the given ones, and those that they announced."""
+    """Return which keys may sign which events: `apps`, and the successors that they announced.
+
+    `apps` are the application's public keys, as configured outside the database.
+    """
     origin = origin_of(apps[0]) if apps else ""
     configured_keys = {key.key_id.hex(): key.public for key in apps}
-    return with_announced(connection, Trust(origin, configured_keys))
+    return with_announced_keys(connection, Trust(origin, configured_keys))
 
 
 def known_keys(trust: Trust, apps: Sequence[VerifierKey]) -> dict[str, tuple[bytes, str]]:
     """Return each key by its id: the public key, and the origin of its log."""
     configured_keys = {key.key_id.hex(): (key.public, origin_of(key)) for key in apps}
-    return {**{k: (public, trust.origin) for k, public in trust.apps.items()}, **configured_keys}
+    trusted_keys = {key_id: (public, trust.origin) for key_id, public in trust.apps.items()}
+    return trusted_keys | configured_keys
 
 
 NOT_BEGUN = (
     "{} sự kiện ghi từ trước chưa có mục ký; người quản trị chạy «thidua log begin --as "
     "NGƯỜI:CƠ_QUAN:ADMIN» rồi mới ghi tiếp được"
 )
+"""Says that so many older events have no entry, and which command an administrator must run."""
 
 
-def without_entry(connection: Connection[TupleRow]) -> tuple[int, int] | None:
-    """Return (events without an entry, all events); None if there are none or event 1 has one."""
+def count_events_without_entry(connection: Connection[TupleRow]) -> tuple[int, int] | None:
+    """Count the events without an entry, and all events, of a ledger that predates signing.
+
+    Return None for any other ledger: one that is empty, or whose first event has an entry.
+    """
     row = connection.execute(
         "select count(*) filter (where s.position is null), count(*) from ledger.events e"
         " left join ledger.entries s on s.position = e.notification_id"
         " where not exists (select from ledger.entries where position = 1)"
     ).fetchone()
-    return (row[0], row[1]) if row and row[1] else None
+    unsigned_count, event_count = row or (0, 0)
+    return (unsigned_count, event_count) if event_count else None
 
 
-def wrong_with(
+def signed_entry_faults(
     row: SignedRow,
     previous: bytes | None,
     keys: Mapping[str, tuple[bytes, str]],
@@ -133,7 +144,7 @@ def _entry_mismatches(row: SignedRow, entry: Entry) -> Iterator[str]:
         )
 
 
-def strays(connection: Connection[TupleRow]) -> Iterator[Says]:
+def stray_entries_and_keys(connection: Connection[TupleRow]) -> Iterator[LocatedMessage]:
     """Yield entries without events, keys without streams, and streams with more than one key."""
     for (position,) in connection.execute(
         "select position from ledger.entries s where not exists"

@@ -1,9 +1,13 @@
 """Check the events' erasable parts (texts stored apart) against their hashes (commitments).
 
-The parts are read in table order, and compared through `Marks`.
+Each event holds a salted hash of its erasable part. Joining all parts with their events would cost
+more than everything else the database does for a verification. So `Marks`, an array by position,
+collects two hashes for each position above `marks.after`:
 
-A join with the events would cost more than everything else the database does for a verification.
-Only the parts that differ are then read together with their events.
+1. `mark_part_commitments` reads the parts in table order, and stores the hash of each.
+2. Another pass reads the events, and stores the hash that each one holds.
+
+`check_parts` then reads a part together with its event only where there is reason to suspect it.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -31,17 +35,20 @@ _WITH_EVENTS = (
 )
 
 
-def open_parts(connection: Connection[TupleRow], marks: Marks, *, is_signed: bool) -> list[int]:
-    """Mark the commitment of each part; return the positions of parts that must be checked anyway.
+def mark_part_commitments(
+    connection: Connection[TupleRow], marks: Marks, *, is_signed: bool
+) -> list[int]:
+    """Store each part's hash in `marks`; return the positions of parts that need a check anyway.
 
-    `is_signed`: valid signatures show that the parts that events commit to are canonical JSON.
+    Those "doubtful" parts are not canonical JSON. With `is_signed` that test is skipped, because
+    valid signatures already show that the parts which events commit to are canonical.
     """
     doubtful: list[int] = []
     with connection.cursor(name="parts", binary=True) as cursor:
         cursor.execute(_PARTS, (marks.after,))
         while rows := cursor.fetchmany(_FETCH):
             for position, body, salt in rows:
-                marks.opens(position, commitment_to(salt, body))
+                marks.put_part_commitment(position, commitment_to(salt, body))
                 if not is_signed and read_canonical(body) is None:
                     doubtful.append(position)
     return doubtful
@@ -57,20 +64,19 @@ def check_parts(
 ) -> Iterator[Discrepancy]:
     """Check the parts that differ from the commitments, are doubtful, or were ordered to be erased.
 
-    All events must be marked. An event that cannot be read is reported where it is read.
+    `orders` maps a part's position to that of the order to erase it. `marks` must already hold the
+    hashes from all events. An undecodable event is skipped here, and reported where it is read.
     """
-    positions = sorted(
-        {*marks.commitment_mismatches(), *doubtful, *(p for p in orders if p > marks.after)}
-    )
+    erased_positions = (position for position in orders if position > marks.after)
+    positions = sorted({*marks.commitment_mismatches(), *doubtful, *erased_positions})
     for begin in range(0, len(positions), _FETCH):
         batch = positions[begin : begin + _FETCH]
-        for position, topic, state, body, salt in connection.execute(
-            _WITH_EVENTS, (batch,)
-        ).fetchall():
+        rows = connection.execute(_WITH_EVENTS, (batch,)).fetchall()
+        for position, topic, event_bytes, body, salt in rows:  # `body` is the part's text
             with suppress(ValueError, LookupError, RecursionError):
-                bound = decode(topic, state).commitment
-                for wrong in check_part(
-                    position, bound, body, salt, orders.get(position), is_signed=is_signed
+                commitment = decode(topic, event_bytes).commitment
+                for finding in check_part(
+                    position, commitment, body, salt, orders.get(position), is_signed=is_signed
                 ):
-                    marks.wrong(position)
-                    yield wrong
+                    marks.mark_wrong(position)
+                    yield finding

@@ -1,4 +1,4 @@
-"""The document files that the ledger keeps: unchanged, and none missing that events name."""
+"""Check that stored files match their address (SHA-256), and that no cited file is missing."""
 
 from collections.abc import Iterator
 
@@ -39,7 +39,7 @@ def check_named_files(connection: Connection[TupleRow], after: int = 0) -> Itera
     be kept: later events may name such a file again.
     """
     missing: list[tuple[int, str]] = connection.execute(
-        f"select distinct {_NAMED} and notification_id > %s and not exists"  # noqa: S608 — our text
+        f"select distinct {_EVENTS_NAMING_FILES} and notification_id > %s and not exists"  # noqa: S608 — our text
         " (select from ledger.files f where f.sha256 = named[1]) order by 1, 2",
         (after,),
     ).fetchall()
@@ -47,7 +47,7 @@ def check_named_files(connection: Connection[TupleRow], after: int = 0) -> Itera
         return
     since = connection.execute(_FILES_KEPT_AFTER).fetchone()
     older_rows = connection.execute(
-        f"select distinct {_NAMED} and notification_id <= %s and named[1] = any(%s)",
+        f"select distinct {_EVENTS_NAMING_FILES} and notification_id <= %s and named[1] = any(%s)",
         (since and since[0], [address for _, address in missing]),
     )
     older = {address for _, address in older_rows}
@@ -70,7 +70,7 @@ _FILES_KEPT_AFTER = (
     "select coalesce((to_jsonb(h) ->> 'files_kept_after')::bigint, h.position) from ledger.head h"
 )
 """The last position before files had to be kept; the head if no such position is recorded."""
-_NAMED = (
+_EVENTS_NAMING_FILES = (
     "notification_id, named[1] from ledger.events,"
     """ regexp_matches(encode(state, 'escape'), '"file":"([0-9a-f]{64})"', 'g') named"""
     # Only a quick filter. It begins with a letter: a search for a quote stops at every field.

@@ -12,7 +12,7 @@ SIGNED = "signed entries"
 """An event lacks its entry, or the application did not sign the event as it is."""
 REGULATION = "regulation"
 """A season adopted a regulation whose text is not the one shipped."""
-GONE = "cannot be checked"
+UNCHECKABLE = "cannot be checked"
 """Something is missing that is needed to decide."""
 TRUST = "trust"
 """A published checkpoint lacks signatures of the log or its witnesses."""
@@ -21,7 +21,7 @@ FORK = "fork"
 TIMES = "times"
 """An event bears a time that the witnesses' cosignatures rule out."""
 CLOCK = "clock"
-"""Events bear a time that has not come: it or the clock is wrong."""
+"""The last event's time is in the future, so either that time or the clock is wrong."""
 ERASED = "erased"
 """Not an error: data erased by a lawful order."""
 REMARK = "remark"
@@ -29,7 +29,7 @@ REMARK = "remark"
 _CODES = {
     REMARK: codes.SOUND,
     REGULATION: codes.UNDECIDED,
-    GONE: codes.UNDECIDED,
+    UNCHECKABLE: codes.UNDECIDED,
     CLOCK: codes.UNDECIDED,
     TRUST: codes.UNTRUSTED,
     FORK: codes.FORKED,
@@ -75,7 +75,7 @@ class Discrepancy(NamedTuple):
         return _CODES.get(self.check, codes.TAMPERED)
 
     @property
-    def stops(self) -> bool:
+    def blocks_startup(self) -> bool:
         """Return whether the service must not start.
 
         It may start if the ledger is sound and only the program ships another regulation.

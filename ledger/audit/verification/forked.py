@@ -9,10 +9,12 @@ import psycopg
 
 from ledger.english.phrases import phrase
 
-_OF_CONTENT = (ArithmeticError, AttributeError, LookupError, TypeError)
+_PICKLABLE_CONTENT_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError)
 """Errors that corrupt rows can cause, limited to those that can be sent to another process."""
 _FORK = multiprocessing.get_context("fork")
-_GONE = phrase("một tiến trình kiểm tra dừng giữa chừng (bị giết, hoặc hết bộ nhớ); hãy chạy lại")
+_WORKER_DIED = phrase(
+    "một tiến trình kiểm tra dừng giữa chừng (bị giết, hoặc hết bộ nhớ); hãy chạy lại"
+)
 
 
 class Worker[T]:
@@ -31,20 +33,20 @@ class Worker[T]:
     def result(self) -> T:
         """Wait for the function's result, and return it.
 
-        Raises ChildProcessError if the process was killed. An error of the database, of the
-        system or of corrupt data is re-raised from the function.
+        Re-raises the function's database errors, OSError and `_PICKLABLE_CONTENT_ERRORS`. Raises
+        ChildProcessError if the process was killed or died of any other error.
         """
         try:
             result, error = self.pipe.recv()
         except EOFError:
-            raise ChildProcessError(_GONE) from None
+            raise ChildProcessError(_WORKER_DIED) from None
         if error is not None:
             raise error
         typed_result: T = result
         return typed_result
 
     def __enter__(self) -> Self:
-        """Let the process run."""
+        """Return the worker, whose process has already started."""
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -56,6 +58,6 @@ class Worker[T]:
 def _send[T](sending: Pipe[Any, Any], work: Callable[[], T]) -> None:
     try:
         answer: tuple[T | None, Exception | None] = work(), None
-    except (psycopg.Error, OSError, *_OF_CONTENT) as error:
+    except (psycopg.Error, OSError, *_PICKLABLE_CONTENT_ERRORS) as error:
         answer = None, error
     sending.send(answer)

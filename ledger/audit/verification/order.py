@@ -1,4 +1,4 @@
-"""The order of the journal: no gaps in positions and versions, and no decreasing times."""
+"""Check the journal's order: no gaps in positions and versions, and no decreasing times."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -7,7 +7,7 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.aggregates.log import ClockConfirmed
-from ledger.audit.evidence.times import ClockSteps
+from ledger.audit.evidence.times import ClockConfirmations
 from ledger.audit.verification.finding import CLOCK, REMARK, WHOLE_LEDGER, Discrepancy, at_event
 from ledger.english.phrases import phrase
 from ledger.journal.clock import Clocks
@@ -15,7 +15,7 @@ from ledger.journal.log_history import log_history
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 
-SHOWN = 20
+MAX_LISTED = 20
 """How many missing positions are listed."""
 
 
@@ -23,6 +23,14 @@ def check_order(
     connection: Connection[TupleRow], head: int, after: int = 0
 ) -> Iterator[Discrepancy]:
     """Find missing or duplicate positions and versions, and decreasing times, after a position."""
+    yield from _check_positions(connection, head, after)
+    yield from _check_versions(connection, after)
+    yield from _check_time_order(connection, after)
+
+
+def _check_positions(
+    connection: Connection[TupleRow], head: int, after: int
+) -> Iterator[Discrepancy]:
     row = connection.execute(
         "select count(*), coalesce(min(notification_id), %(after)s + 1),"
         " coalesce(max(notification_id), %(after)s) from ledger.events"
@@ -44,18 +52,15 @@ def check_order(
             " where not exists (select from ledger.events where notification_id = n)"
             " order by n limit %s",
             # Enough positions to find that many missing.
-            (
-                after + 1,
-                head,
-                last,
-                after + count + SHOWN,
-                SHOWN,
-            ),
+            (after + 1, head, last, after + count + MAX_LISTED, MAX_LISTED),
         )
         for (position,) in missing:
             yield Discrepancy(
                 "order", at_event(position), both("thiếu sự kiện", "The event is missing.")
             )
+
+
+def _check_versions(connection: Connection[TupleRow], after: int) -> Iterator[Discrepancy]:
     for stream, events, top in connection.execute(
         "select originator_id, count(*), max(originator_version) from ledger.events"
         " where %(after)s = 0 or originator_id in"
@@ -72,6 +77,10 @@ def check_order(
                 f"It has {events} events, but its last version is {top}.",
             ),
         )
+
+
+def _check_time_order(connection: Connection[TupleRow], after: int) -> Iterator[Discrepancy]:
+    """Find times that decrease, leaving out those declared doubtful when the clock was set back."""
     backwards = connection.execute(  # answered from an index alone
         "select from (select notification_id, lag(notification_id) over (order by recorded_at,"
         " notification_id) earlier from ledger.events where notification_id >= %s) e"
@@ -109,15 +118,17 @@ def check_clock(connection: Connection[TupleRow], head: int) -> Iterator[Discrep
         says = phrase(
             "sổ đã ghi đến {last}, mà bây giờ là {now}; nếu đồng hồ đang đúng, hãy chạy «thidua "
             "log clock»",
-            last=clocks.last,
+            last=clocks.last_recorded_at,
             now=clocks.now,
         )
         yield Discrepancy(CLOCK, at_event(head), says)
 
 
-def clock_steps(connection: Connection[TupleRow]) -> ClockSteps:
-    """Return where the clock was confirmed."""
-    return ClockSteps({step.position: step.facts.doubtful for step in _confirmations(connection)})
+def clock_confirmations(connection: Connection[TupleRow]) -> ClockConfirmations:
+    """Return the positions of the clock confirmations, each with the range that it doubts."""
+    return ClockConfirmations(
+        {step.position: step.facts.doubtful for step in _confirmations(connection)}
+    )
 
 
 def _confirmations(connection: Connection[TupleRow]) -> list[AnyRecorded]:

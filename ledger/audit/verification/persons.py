@@ -1,4 +1,8 @@
-"""Names and accounts of persons, which are stored outside the journal, compared with its events."""
+"""Names and accounts of persons, which are stored outside the journal, compared with its events.
+
+Events refer to a person by a code, and to a sign-in account by a salted hash, its `mark`. A
+malformed event is skipped here, because the check of its own row reports it.
+"""
 
 import json
 from collections.abc import Iterator
@@ -36,7 +40,8 @@ def check_names(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
         )
     }
     for council, person in sorted({*recorded, *stored_names}, key=str):
-        says, key = "", (council, person)
+        key = (council, person)
+        says = ""
         if key not in stored_names:
             says = phrase("sự kiện nói đã có trong kho tên, mà kho không có")
         elif key not in recorded:

@@ -9,8 +9,8 @@ from operator import itemgetter
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from ledger.aggregates.issued_regulation import REGULATIONS, RegulationIssued
-from ledger.aggregates.season import Adopted, Season
+from ledger.aggregates.issued_regulation import REGULATION_STREAM_PREFIX, RegulationIssued
+from ledger.aggregates.season import AdoptedRegulation, Season
 from ledger.audit.verification.finding import REGULATION, UNREADABLE, Discrepancy
 from ledger.english.phrases import phrase
 from ledger.journal.mapper import decode
@@ -18,12 +18,12 @@ from ledger.rulebook.regulation import SHIPPED, regulation
 
 
 def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
-    """Find issued texts that differ from their digests, and adopted ones that differ or lack."""
+    """Find issued or adopted texts that differ from their digests, or cannot be found."""
     rows = connection.execute(
         "select originator_id, topic, state from ledger.events"
         " where starts_with(originator_id, 'season/') or starts_with(originator_id, %s)"
         " order by originator_id, originator_version",
-        [REGULATIONS],
+        [REGULATION_STREAM_PREFIX],
     )
     seasons: list[Season] = []
     digests: dict[str, str] = {}
@@ -35,11 +35,11 @@ def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
                 UNREADABLE, stream, phrase("chuỗi không đọc được: {error}", error=error)
             )
             continue
-        if not stream.startswith(REGULATIONS):
+        if not stream.startswith(REGULATION_STREAM_PREFIX):
             seasons.append(Season.folded(stream, history))
         elif isinstance(issue := history[0].facts, RegulationIssued):
             digest = sha256(issue.text.encode()).hexdigest()
-            digests[stream.removeprefix(REGULATIONS)] = digest
+            digests[stream.removeprefix(REGULATION_STREAM_PREFIX)] = digest
             if digest != issue.digest:
                 says = phrase(
                     "«{title}» được ban hành với mã SHA-256 {issued}, nhưng tệp lưu trong sổ có mã "
@@ -60,12 +60,12 @@ def check_regulations(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
                 )
 
 
-def taken_over(connection: Connection[TupleRow]) -> Iterator[str]:
+def taken_over_remarks(connection: Connection[TupleRow]) -> Iterator[str]:
     """Yield a remark on each regulation of another office, with the SHA-256 of the stored file."""
     rows = connection.execute(
         "select topic, state from ledger.events where starts_with(originator_id, %s)"
         " and originator_version = 1 order by originator_id",
-        [REGULATIONS],
+        [REGULATION_STREAM_PREFIX],
     )
     for topic, state in rows.fetchall():
         with suppress(ValueError, LookupError, RecursionError):  # reported where all are read
@@ -80,7 +80,7 @@ def taken_over(connection: Connection[TupleRow]) -> Iterator[str]:
                 )
 
 
-def _difference(adoption: Adopted, digests: Mapping[str, str]) -> str:
+def _difference(adoption: AdoptedRegulation, digests: Mapping[str, str]) -> str:
     """Return how the shipped or issued text differs from the adopted one; empty if it does not."""
     since = phrase(
         "{regulation} từ ngày {from_day} với văn bản có mã SHA-256 {digest}",

@@ -1,6 +1,9 @@
-"""Single rows of the journal: their bytes, their columns and their erasable parts.
+"""Verify single rows of the journal: their bytes, their columns and their erasable parts.
 
-An erasable part may be missing only if an order recorded in the journal names it.
+A row's `state` is its event as canonical JSON, and its other columns must repeat the event's
+fields. Personal data is stored apart, in an "erasable part"; the event holds only a salted hash of
+it, the "commitment". An erasable part may be missing only if an erasure order in the journal names
+it.
 """
 
 import json
@@ -189,7 +192,7 @@ def _part_faults(
 _STRICT = json.JSONDecoder(parse_float=no_float)
 
 
-_KINDS = {
+_COLUMN_TYPES = {
     "events": {
         "originator_id": "text", "originator_version": "bigint", "topic": "text", "state": "bytea",
         "notification_id": "bigint", "recorded_at": "timestamp with time zone", "on_day": "date",
@@ -203,7 +206,7 @@ _KINDS = {
 }  # fmt: skip
 
 
-def check_kinds(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
+def check_column_types(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
     """Find columns whose type was changed, so that their values would be misread.
 
     Run this before anything else is read.
@@ -212,7 +215,7 @@ def check_kinds(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
         "select table_name, column_name, data_type from information_schema.columns"
         " where table_schema = 'ledger' order by table_name, ordinal_position"
     ):
-        if (expected_kind := _KINDS.get(table, {}).get(column, kind)) != kind:
+        if (expected_kind := _COLUMN_TYPES.get(table, {}).get(column, kind)) != kind:
             yield Discrepancy(
                 UNREADABLE,
                 phrase("bảng {table}", table=table),
@@ -226,7 +229,7 @@ def check_kinds(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
 
 
 def check_columns(connection: Connection[TupleRow]) -> Iterator[Discrepancy]:
-    """Find rows that no program can read: empty columns, impossible times or stream names."""
+    """Find up to 20 unreadable rows: null columns, impossible times or stream names."""
     for position, stream in connection.execute(
         "select notification_id, originator_id from ledger.events where num_nulls(originator_id,"
         " originator_version, topic, state, notification_id, recorded_at, on_day, salt) > 0"
@@ -259,9 +262,9 @@ def check_stray_parts(connection: Connection[TupleRow]) -> Iterator[Discrepancy]
         yield Discrepancy("entries", at_event(position), phrase("có hơn một phần được xóa"))
 
 
-def what_is_erased(connection: Connection[TupleRow]) -> list[Discrepancy]:
-    """Return the erasable parts that were erased by order, each with its order."""
-    orders = orders_of(connection)
+def erasure_findings(connection: Connection[TupleRow]) -> list[Discrepancy]:
+    """Return an ERASED finding for each erasable part that was ordered erased and is gone."""
+    orders = erasure_orders_by_position(connection)
     rows = connection.execute(
         "select position from ledger.erasable where position = any(%s)", (list(orders),)
     )
@@ -280,8 +283,8 @@ def what_is_erased(connection: Connection[TupleRow]) -> list[Discrepancy]:
     ]
 
 
-def orders_of(connection: Connection[TupleRow]) -> dict[int, int]:
-    """Return the position of the first order to erase each erasable part."""
+def erasure_orders_by_position(connection: Connection[TupleRow]) -> dict[int, int]:
+    """Map an event's position to that of the first valid order to erase its erasable part."""
     orders: dict[int, int] = {}
     for topic, state in connection.execute(
         "select topic, state from ledger.events where starts_with(originator_id, 'erasure/')"

@@ -1,10 +1,14 @@
-"""Read all events once, stream by stream, and check each row, signed entry, stream and read model.
+"""Audit the stored ledger: check each event's row, its signed entry, its stream and read models.
 
-Worker processes share the streams; all read the snapshot of the process that started them. They
-write to `Marks` what the checks in the order of positions need later.
+Events are read once, stream by stream, by worker processes that share one database snapshot. For
+each stream they check the chain of entries and the signatures, replay the events, and fold them
+into read-model rows. These are compared with the live tables, by checksum where possible. What the
+later checks in position order need is written to `Marks`, arrays in shared memory. Its `after` is
+the starting position (0 for a full audit), and `upto` the last one.
 
-An entry is the application's signed record of an event, and a leaf is its hash. A span is a
-range of stream ids, the unit of work that a process takes. "Sound" means without faults.
+An entry is the application's signed record of an event, and a leaf is its hash. An event's erasable
+part is stored apart; the event holds a hash of it (commitment). A span is a range of stream ids,
+the unit of work that a process takes. "Sound" means without faults.
 """
 
 import gc
@@ -24,8 +28,8 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 from psycopg.sql import SQL
 
-from ledger.audit.verification.checksums import SUMMED, Checksums, live_checksums
-from ledger.audit.verification.entries import SignedRow, Verify, wrong_with
+from ledger.audit.verification.checksums import CHECKSUMMED_PROJECTIONS, Checksums, live_checksums
+from ledger.audit.verification.entries import SignedRow, Verify, signed_entry_faults
 from ledger.audit.verification.finding import (
     SIGNED,
     UNREADABLE,
@@ -35,7 +39,7 @@ from ledger.audit.verification.finding import (
 )
 from ledger.audit.verification.forked import Worker
 from ledger.audit.verification.marks import NO_COMMAND, Marks, command_mark
-from ledger.audit.verification.read_models import as_stored, can_compare, compare_rows
+from ledger.audit.verification.read_models import can_compare, compare_rows, unchecked_histories
 from ledger.audit.verification.replaying import replay
 from ledger.audit.verification.rows import check_part, read_row, read_sound_rows
 from ledger.journal.server.connecting import connect
@@ -43,28 +47,28 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.folding import (
     EVERYTHING,
-    Copies,
-    Spans,
+    CopyBuffers,
+    SpanQueue,
     StreamSpan,
     fold_spans,
     split_into_spans,
 )
-from ledger.projections.projection import RowBuilder, Rows, Table, in_memory, kind_of
+from ledger.projections.projection import RowBuilder, Rows, Table, kind_of, rows_in_memory
 from ledger.projections.shipped import PROJECTIONS
 from ledger.projections.tables import FRESH, LIVE, all_tables
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
     Signature,
     commitment_to,
     message_over,
     oid_of,
-    signature_if_made,
+    signature_if_matching,
 )
 
 FETCH = 400
 """How many rows are fetched and checked as one batch."""
-WORTH_HELP = 4_000
+MIN_EVENTS_FOR_WORKERS = 4_000
 """With fewer events, starting worker processes takes longer than they save."""
 SPANS = 256
 """Into how many ranges of streams the work is split for the worker processes."""
@@ -77,9 +81,9 @@ CONTENT_ERRORS = (
     psycopg.DataError,
 )
 """What code raises on events with content that the ledger never records."""
-KEPT = 1_000
+MAX_FINDINGS = 1_000
 """How many findings a process keeps; it only counts the others."""
-EVERY_SECONDS = 0.5
+PROGRESS_SECONDS = 0.5
 """The longest interval between progress reports while workers run."""
 
 _ROWS = (
@@ -90,6 +94,10 @@ _ROWS = (
     " where e.originator_id > %s and e.originator_id <= %s and e.notification_id <= %s{some}"
     " order by e.originator_id, e.originator_version, e.notification_id"
 )
+"""Selects the events (`e`) of a span, with their erasable parts (`x`) and signed entries (`n`).
+
+`originator_id` is the stream, `notification_id` the position, and `state` the event's bytes.
+`{some}` is empty, `_CHANGED_STREAMS` or `_TAIL`. The rows stay plain tuples, for speed."""
 _EARLIER_PART = "select from ledger.erasable having min(position) <= %s"
 """Finds a row if an event up to a position has an erasable part. Only such parts are joined:
 `erasable_parts.py` reads those of later events, in table order."""
@@ -105,7 +113,7 @@ _LAST_BEFORE = (
     " min(originator_version) - 1 from ledger.events where notification_id > %s group by 1)"
 )
 """Selects, for each stream with events after a position, its last entry before those events."""
-EXCUSED = b"excused"
+EXCUSED_KEY = b"excused"
 """Takes the place of a public key that is missing, if its signatures are to be accepted."""
 _NO_LEAF = bytes(HASH_BYTES)
 _SET_TEMP_BUFFERS = "set temp_buffers = '128MB'"  # a million events give some 150 MB of rows
@@ -120,47 +128,47 @@ _INDEX_ORDER_PLAN = (
 
 
 @dataclass
-class Found:
+class PassOutcome:
     """What was found while the events were read."""
 
     findings: list[Discrepancy] = field(default_factory=list)
-    more: int = 0
+    omitted_count: int = 0
     rows: dict[str, int] = field(default_factory=lambda: defaultdict(int))
-    """How many rows of each read model the events after the starting position wrote last."""
-    broken: bool = False
+    """By table, the number of rows whose last change came after the starting position."""
+    has_unreadable: bool = False
     """Whether something could not be read, so that checks that need it must be left out."""
-    sums: dict[str, int] = field(default_factory=dict)
+    checksums: dict[str, int] = field(default_factory=dict)
     """The checksums of the rows that the events give, for tables that were compared by them."""
 
     def add(self, findings: Sequence[Discrepancy]) -> None:
         """Add findings; beyond the limit only their number."""
-        self.broken = self.broken or any(f.check == UNREADABLE for f in findings)
-        room = max(KEPT - len(self.findings), 0)
+        self.has_unreadable = self.has_unreadable or any(f.check == UNREADABLE for f in findings)
+        room = max(MAX_FINDINGS - len(self.findings), 0)
         self.findings += findings[:room]
-        self.more += len(findings[room:])
+        self.omitted_count += len(findings[room:])
 
-    def join(self, other: Found) -> None:
+    def merge(self, other: PassOutcome) -> None:
         """Add what another process found."""
         self.add(other.findings)
-        self.more += other.more
-        self.broken = self.broken or other.broken
+        self.omitted_count += other.omitted_count
+        self.has_unreadable = self.has_unreadable or other.has_unreadable
         for name, rows in other.rows.items():
             self.rows[name] += rows
-        for name, checksum in other.sums.items():
-            self.sums[name] = self.sums.get(name, 0) + checksum
+        for name, checksum in other.checksums.items():
+            self.checksums[name] = self.checksums.get(name, 0) + checksum
 
 
 _EntryRow = tuple[TupleRow, bytes | None, bytes | None, bytes | None, Signature | None]
 """A row, the key of its stream, the leaf of the stream's previous entry, the leaf of its own entry,
 and the signature if that entry is exactly the one that this event must have."""
-_Checked = tuple[str, _EntryRow, bool]
+_CheckedRow = tuple[str, _EntryRow, bool]
 """A stream, a row of it, and whether the row has the entry it must have, with a valid signature."""
 _stream_of, _position_of, _state_of, _salt_of, _entry_of = map(itemgetter, (0, 1, 4, 7, 10))
 _columns_of = itemgetter(1, 0, 2, 3, 5, 6)
 """Of a row of `_ROWS`, the columns that repeat fields of its event."""
 
 
-class _Entries:
+class _EntryChain:
     """Follows the chain of entries through one stream after the other."""
 
     def __init__(self, keys: Mapping[str, bytes], leaves: Mapping[str, bytes]) -> None:
@@ -172,7 +180,7 @@ class _Entries:
         self._oid = b""
         self._leaf: bytes | None = None
 
-    def seen(self, rows: Sequence[TupleRow]) -> list[_EntryRow]:
+    def follow_rows(self, rows: Sequence[TupleRow]) -> list[_EntryRow]:
         """Return the next rows, each with its stream key, leaves and signature (`_EntryRow`)."""
         commitments = [*map(commitment_to, map(_salt_of, rows), map(_state_of, rows), strict=False)]
         leaves = [None if entry is None else leaf_hash(entry) for entry in map(_entry_of, rows)]
@@ -186,13 +194,16 @@ class _Entries:
             self._oid = b"" if key is None else oid_of(key, stream).hex().encode()
         key, previous = self._key, self._leaf
         self._leaf = leaf
+        # Only a stream's first event may lack a previous entry, and it must.
         if leaf is None or leaf != stored_leaf or (previous is None) != (version == 1):
             return row, key, previous, leaf, None
-        signature = signature_if_made(entry, recorded_at, commitment, self._oid, version, previous)
+        signature = signature_if_matching(
+            entry, recorded_at, commitment, self._oid, version, previous
+        )
         return row, key, previous, leaf, signature
 
 
-class Uncompared:
+class RowDiscarder:
     """Takes the place of `Checksums` when no read model is compared, as on a standby."""
 
     def add(self, table: Table, rows: Rows) -> None:
@@ -200,7 +211,7 @@ class Uncompared:
 
 
 @dataclass(frozen=True)
-class Pass:
+class VerificationPass:
     """One pass over a ledger's events, which checks rows, entries, streams and read models."""
 
     conninfo: str
@@ -209,21 +220,21 @@ class Pass:
     """The application's keys by id: the public key, and the origin of the log it signs for."""
     verify: Verify | None
     """Verifies the application's signatures; None accepts them all."""
-    orders: Mapping[int, int]
+    erasure_orders: Mapping[int, int]
     """The positions whose erasable part was ordered to be erased, with the order's position."""
-    begun: bool
+    has_entries: bool
     """Whether entries have begun: before that no event has one."""
-    every_form: bool = False
+    always_check_form: bool = False
     """Whether events with a valid signature are checked for canonical JSON, too."""
-    tail: bool = False
+    is_tail_only: bool = False
     """Whether only rows and entries after the starting position are checked, not whole streams."""
-    lost: Collection[str] = ()
+    lost_streams: Collection[str] = ()
     """Streams that are not replayed or folded, since their loss was accepted."""
 
     @property
-    def signed_form(self) -> bool:
+    def signature_proves_form(self) -> bool:
         """Return whether a valid signature is enough to show that an event is canonical JSON."""
-        return self.begun and self.verify is not None and not self.every_form
+        return self.has_entries and self.verify is not None and not self.always_check_form
 
     def run[T](
         self,
@@ -231,71 +242,77 @@ class Pass:
         report: Callable[[int], None],
         processes: int,
         meanwhile: Callable[[], T],
-    ) -> tuple[Found, T]:
+    ) -> tuple[PassOutcome, T]:
         """Read everything in the snapshot of a connection, and report the number of events read.
 
         `meanwhile` runs in this process while the workers read. It may use the connection; its
         result is returned as well.
         """
         upto = self.marks.upto
-        helpers = processes if upto - self.marks.after > WORTH_HELP else 0
+        worker_count = processes if upto - self.marks.after > MIN_EVENTS_FOR_WORKERS else 0
         row = connection.execute("select pg_export_snapshot()").fetchone()
         snapshot = row[0] if row else ""
 
         # The main process's share: the caller's work, and the checksums of the live tables.
-        def beside() -> tuple[T, dict[str, int]]:
-            return meanwhile(), live_checksums(connection) if self._checksum_tables(
-                connection
-            ) else {}
+        def main_process_work() -> tuple[T, dict[str, int]]:
+            result = meanwhile()
+            return result, live_checksums(connection) if self._checksum_tables(connection) else {}
 
-        with Spans(split_into_spans(connection, upto, SPANS) if helpers else [EVERYTHING]) as spans:
-            if helpers:
-                outcome, (side_result, live) = self._run_workers(
-                    snapshot, spans, report, helpers, beside
+        all_spans = split_into_spans(connection, upto, SPANS) if worker_count else [EVERYTHING]
+        with SpanQueue(all_spans) as spans:
+            if worker_count:
+                outcome, (side_result, live_sums) = self._run_workers(
+                    snapshot, spans, report, worker_count, main_process_work
                 )
             else:
-                side_result, live = beside()
+                side_result, live_sums = main_process_work()
                 outcome = self.work(snapshot, spans, report)
-        differing = {name for name, checksum in outcome.sums.items() if checksum != live.get(name)}
-        if differing and not outcome.broken:
+        differing = {
+            name for name, checksum in outcome.checksums.items() if checksum != live_sums.get(name)
+        }
+        if differing and not outcome.has_unreadable:
             self._fold_again(connection, differing, outcome)
         return outcome, side_result
 
     def _checksum_tables(self, connection: Connection[TupleRow]) -> tuple[Table, ...]:
         """Return the tables to compare by checksum, which needs the rows of all streams."""
-        is_full_pass = not (self.tail or self.marks.after) and can_compare(connection)
-        return all_tables(SUMMED) if is_full_pass else ()
+        is_full_pass = not (self.is_tail_only or self.marks.after) and can_compare(connection)
+        return all_tables(CHECKSUMMED_PROJECTIONS) if is_full_pass else ()
 
     def _fold_again(
-        self, connection: Connection[TupleRow], differing: set[str], outcome: Found
+        self, connection: Connection[TupleRow], differing: set[str], outcome: PassOutcome
     ) -> None:
         """Compare row by row the read models with a table whose checksum differs."""
-        projections = [p for p in SUMMED if any(table.name in differing for table in p.tables)]
+        projections = [
+            projection
+            for projection in CHECKSUMMED_PROJECTIONS
+            if any(table.name in differing for table in projection.tables)
+        ]
         tables = all_tables(projections)
         for table in tables:
-            del outcome.sums[table.name]
+            del outcome.checksums[table.name]
         with self._comparing(connection, tables, outcome) as copies:
             upto = self.marks.upto
-            read_histories = partial(as_stored, self.lost)
+            read_histories = partial(unchecked_histories, self.lost_streams)
             fold_spans(
                 connection, copies, projections, upto, [EVERYTHING], lambda _: None, read_histories
             )
 
     @contextmanager
     def _comparing(
-        self, connection: Connection[TupleRow], tables: Sequence[Table], outcome: Found
-    ) -> Iterator[Copies]:
-        """Take rows into temporary tables; at the end compare these with the live ones."""
+        self, connection: Connection[TupleRow], tables: Sequence[Table], outcome: PassOutcome
+    ) -> Iterator[CopyBuffers]:
+        """Yield buffers that fill temporary tables; on exit, compare these with the live tables."""
         with connection.transaction(force_rollback=True):
             for table in tables:
                 create_table = SQL("create table {} (like {})").format(
                     FRESH.of(table), LIVE.of(table)
                 )
                 connection.execute(create_table)
-            copies = Copies(connection, tables, FRESH)
+            copies = CopyBuffers(connection, tables, FRESH)
             try:
                 yield copies
-                if not outcome.broken:
+                if not outcome.has_unreadable:
                     copies.close()
                     connection.execute(_BULK_PLAN)
                     for table in tables:
@@ -312,16 +329,16 @@ class Pass:
     def _run_workers[T](
         self,
         snapshot: str,
-        spans: Spans,
+        spans: SpanQueue,
         report: Callable[[int], None],
         processes: int,
         meanwhile: Callable[[], T],
-    ) -> tuple[Found, T]:
+    ) -> tuple[PassOutcome, T]:
         counts = [RawValue("q", 0) for _ in range(processes)]
-        outcome = Found()
+        outcome = PassOutcome()
         with ExitStack() as stack:
 
-            def share(count: Any) -> Found:  # noqa: ANN401 — ctypes
+            def run_worker(count: Any) -> PassOutcome:  # noqa: ANN401 — ctypes
                 def set_count(events: int) -> None:
                     count.value = events
 
@@ -330,32 +347,34 @@ class Pass:
             # A full collection would write to, and so copy, every page shared with the workers.
             gc.disable()
             stack.callback(gc.enable)
-            working = [stack.enter_context(Worker(partial(share, count))) for count in counts]
+            working = [stack.enter_context(Worker(partial(run_worker, count))) for count in counts]
             side_result = meanwhile()
             while working:
-                ready = wait([worker.pipe for worker in working], EVERY_SECONDS)
+                ready = wait([worker.pipe for worker in working], PROGRESS_SECONDS)
                 for worker in [worker for worker in working if worker.pipe in ready]:
-                    outcome.join(worker.result())
+                    outcome.merge(worker.result())
                     working.remove(worker)
                 report(sum(count.value for count in counts))
         return outcome, side_result
 
-    def work(self, snapshot: str, spans: Spans, report: Callable[[int], None]) -> Found:
+    def work(self, snapshot: str, spans: SpanQueue, report: Callable[[int], None]) -> PassOutcome:
         """Read spans until none is left, over a connection of its own."""
-        outcome = Found()
+        outcome = PassOutcome()
         gc.disable()  # a fold makes millions of values and no cycles
         try:
             with connect(self.conninfo) as connection:
                 connection.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
                 connection.execute(SQL("set transaction snapshot {}").format(snapshot))
                 connection.execute(_SET_TEMP_BUFFERS)
-                if self.tail or not can_compare(connection):
-                    self._read(connection, spans, Uncompared(), outcome, report)
+                if self.is_tail_only or not can_compare(connection):
+                    self._read(connection, spans, RowDiscarder(), outcome, report)
                     return outcome
-                outcome.sums = {table.name: 0 for table in self._checksum_tables(connection)}
-                tables = [t for t in all_tables(PROJECTIONS) if t.name not in outcome.sums]
+                outcome.checksums = {table.name: 0 for table in self._checksum_tables(connection)}
+                tables = [t for t in all_tables(PROJECTIONS) if t.name not in outcome.checksums]
                 with self._comparing(connection, tables, outcome) as copies:
-                    self._read(connection, spans, Checksums(outcome.sums, copies), outcome, report)
+                    self._read(
+                        connection, spans, Checksums(outcome.checksums, copies), outcome, report
+                    )
                 connection.rollback()
         finally:
             gc.enable()
@@ -364,78 +383,96 @@ class Pass:
     def _read(
         self,
         connection: Connection[TupleRow],
-        spans: Spans,
-        copies: Checksums | Uncompared,
-        outcome: Found,
+        spans: SpanQueue,
+        copies: Checksums | RowDiscarder,
+        outcome: PassOutcome,
         report: Callable[[int], None],
     ) -> None:
-        drafts: dict[str, list[type[RowBuilder]]] = defaultdict(list)
+        """Check each stream of the spans, replay it, and fold its rows into `copies`.
+
+        Lost or unreadable streams, and all streams of a tail-only pass, are only checked.
+        """
+        builders_by_kind: dict[str, list[type[RowBuilder]]] = defaultdict(list)
         for projection in PROJECTIONS:
-            for kind, draft in projection.drafts.items():
-                drafts[kind].append(draft)
+            for kind, builder in projection.drafts.items():
+                builders_by_kind[kind].append(builder)
         event_count = 0
-        if not self.tail:
+        if not self.is_tail_only:
             connection.execute(_INDEX_ORDER_PLAN)
         for span in spans:
             batches = self._rows(connection, span)
-            for stream, (*rows,) in groupby(chain.from_iterable(batches), _stream_of):
-                if stream in self.lost:
-                    # Its unreadable events must not keep the other streams from being compared.
-                    self._stream(stream, rows, lost_outcome := Found())
-                    outcome.add(
-                        [finding._replace(check=SIGNED) for finding in lost_outcome.findings]
-                    )
+            for stream, stream_rows in groupby(chain.from_iterable(batches), _stream_of):
+                rows = list(stream_rows)
+                if stream in self.lost_streams:
+                    outcome.add(self._lost_stream_findings(stream, rows))
                     continue
-                history = self._sound_stream(rows) or self._stream(stream, rows, outcome)
+                history = self._read_if_sound(rows) or self._check_stream(stream, rows, outcome)
                 event_count += len(history or ())
                 report(event_count)
-                if self.tail or history is None or not self._try_replay(stream, history, outcome):
-                    continue
-                self._fold_stream(stream, history, drafts[kind_of(stream)], copies, outcome)
+                if self.is_tail_only or history is None:
+                    continue  # a replay needs all events of the stream
+                if self._try_replay(stream, history, outcome):
+                    builders = builders_by_kind[kind_of(stream)]
+                    self._fold_stream(stream, history, builders, copies, outcome)
+
+    def _lost_stream_findings(self, stream: str, rows: Sequence[_CheckedRow]) -> list[Discrepancy]:
+        """Check a lost stream. Its findings are never UNREADABLE, which would stop other checks."""
+        lost_outcome = PassOutcome()
+        self._check_stream(stream, rows, lost_outcome)
+        return [finding._replace(check=SIGNED) for finding in lost_outcome.findings]
 
     def _fold_stream(
         self,
         stream: str,
         history: Sequence[AnyRecorded],
-        drafts: Sequence[type[RowBuilder]],
-        copies: Checksums | Uncompared,
-        outcome: Found,
+        builders: Sequence[type[RowBuilder]],
+        copies: Checksums | RowDiscarder,
+        outcome: PassOutcome,
     ) -> None:
         """Fold a stream into rows of the read models."""
         try:
-            rows = [(draft, in_memory(draft, stream, history)) for draft in drafts]
+            rows = [(builder, rows_in_memory(builder, stream, history)) for builder in builders]
         except CONTENT_ERRORS as error:
             outcome.add([_unreplayable(stream, error)])
             return
-        for draft, rows_by_table in rows:
-            for table in draft.tables:
+        for builder, rows_by_table in rows:
+            for table in builder.tables:
                 copies.add(table, rows_by_table[table.name])
 
     def _rows(
         self, connection: Connection[TupleRow], span: StreamSpan
-    ) -> Iterator[Iterator[_Checked]]:
+    ) -> Iterator[Iterator[_CheckedRow]]:
         """Yield batches of the rows of a span, with what their entries show."""
         after = int(self.marks.after)
-        condition = (_TAIL if self.tail else _CHANGED_STREAMS).format(after) if after else ""
+        event_filter = ""
+        if after:
+            event_filter = (_TAIL if self.is_tail_only else _CHANGED_STREAMS).format(after)
+        entries = self._entry_chain(connection, span, after)
+        has_earlier_parts = connection.execute(_EARLIER_PART, (after,)).rowcount
+        part_filter = f"x.position <= {after}" if has_earlier_parts else "false"
+        query = _ROWS.format(parts=part_filter, some=event_filter)
+        is_valid = self._signature_checker()
+        with connection.cursor(name="rows", binary=True) as cursor:
+            cursor.execute(query, (*span, self.marks.upto))
+            while rows := cursor.fetchmany(FETCH):
+                entry_rows = entries.follow_rows(rows)
+                # All of a batch at once: a loop that does nothing else keeps the processor's cache.
+                validity = [is_valid(signature) for _, _, _, _, signature in entry_rows]
+                yield zip(map(_stream_of, rows), entry_rows, validity, strict=True)
+
+    def _entry_chain(
+        self, connection: Connection[TupleRow], span: StreamSpan, after: int
+    ) -> _EntryChain:
+        """Read the keys of a span's streams and, if only tails are read, the leaves before them."""
         key_rows = connection.cursor(binary=True).execute(_KEYS, span)
         keys: dict[str, bytes] = dict(key_rows.fetchall())
         leaves: dict[str, bytes] = {}
-        if self.tail and after:
-            last = connection.cursor(binary=True).execute(_LAST_BEFORE, (after,))
-            leaves = {stream: leaf_hash(entry) for stream, entry in last}
-        earlier = connection.execute(_EARLIER_PART, (after,)).rowcount
-        parts = f"x.position <= {after}" if earlier else "false"
-        entries = _Entries(keys, leaves)
-        is_valid = self._signatures()
-        with connection.cursor(name="rows", binary=True) as cursor:
-            cursor.execute(_ROWS.format(parts=parts, some=condition), (*span, self.marks.upto))
-            while rows := cursor.fetchmany(FETCH):
-                entry_rows = entries.seen(rows)
-                # All of a batch at once: a loop that does nothing else keeps the processor's cache.
-                validity = [is_valid(row[-1]) for row in entry_rows]
-                yield zip(map(_stream_of, rows), entry_rows, validity, strict=True)
+        if self.is_tail_only and after:
+            last_entries = connection.cursor(binary=True).execute(_LAST_BEFORE, (after,))
+            leaves = {stream: leaf_hash(entry) for stream, entry in last_entries}
+        return _EntryChain(keys, leaves)
 
-    def _signatures(self) -> Callable[[Signature | None], bool]:
+    def _signature_checker(self) -> Callable[[Signature | None], bool]:
         """Return a function that says whether a known key made a signature."""
         keys_by_id = {
             key_id.encode(): (key, message_over(b"", origin))
@@ -444,21 +481,25 @@ class Pass:
         check_signature = self._verify
 
         def is_valid(signature: Signature | None) -> bool:
-            if signature is None or (signer := keys_by_id.get(signature[0])) is None:
+            if signature is None:
                 return False
-            (public, heading), (_, message, sig) = signer, signature
-            return check_signature(public, heading + message, sig)
+            key_id, message, signature_bytes = signature
+            if (signer := keys_by_id.get(key_id)) is None:
+                return False
+            public_key, message_prefix = signer
+            return check_signature(public_key, message_prefix + message, signature_bytes)
 
         return is_valid
 
     @property
     def _verify(self) -> Verify:
+        """The function that verifies signatures. It accepts any signature of an excused key."""
         verify = self.verify or _accept
-        if all(public != EXCUSED for public, _ in self.keys.values()):
+        if all(public != EXCUSED_KEY for public, _ in self.keys.values()):
             return verify
-        return lambda public, message, sig: public == EXCUSED or verify(public, message, sig)
+        return lambda public, message, sig: public == EXCUSED_KEY or verify(public, message, sig)
 
-    def _sound_stream(self, rows: Sequence[_Checked]) -> list[AnyRecorded] | None:
+    def _read_if_sound(self, rows: Sequence[_CheckedRow]) -> list[AnyRecorded] | None:
         """Fast path: mark and return a faultless stream's events; else None, marking nothing.
 
         Also None if the stream began before the starting position.
@@ -468,74 +509,72 @@ class Pass:
         if not all(validity) or min(map(_position_of, raw_rows)) <= self.marks.after:
             return None
         columns, states = [*map(_columns_of, raw_rows)], [*map(_state_of, raw_rows)]
-        history = read_sound_rows(columns, states, is_signed=self.signed_form)
+        history = read_sound_rows(columns, states, is_signed=self.signature_proves_form)
         if history is not None:
-            put, bind = self.marks.put, self.marks.bind
+            put, put_commitment = self.marks.put, self.marks.put_event_commitment
             for (position, _, _, _, recorded_at, _), leaf, recorded in zip(
                 columns, leaves, history, strict=True
             ):
                 put(position, leaf, recorded_at, _command_of(recorded), sound=True)
                 if (commitment := recorded.commitment) is not None:
-                    bind(position, commitment)
+                    put_commitment(position, commitment)
         return history
 
-    def _stream(
-        self, stream: str, rows: Sequence[_Checked], outcome: Found
+    def _check_stream(
+        self, stream: str, rows: Sequence[_CheckedRow], outcome: PassOutcome
     ) -> list[AnyRecorded] | None:
-        """Check the rows of a stream; return its history, or None if a row cannot be read."""
+        """Slow path: check and mark each row; return the history, or None if one is unreadable."""
         history: list[AnyRecorded] = []
-        readable = True
-        marks, signed_form = self.marks, self.signed_form
-        for _, (row, key, previous, leaf, _), is_signed in rows:
-            _, position, version, topic, state, recorded_at, on, _, body, body_salt, _, _ = row
-            entry_faults = (
-                [] if is_signed or not self.begun else self._entry_faults(row, key, previous)
+        is_readable = True
+        marks = self.marks
+        signature_proves_form = self.signature_proves_form
+        for _, (row, key, previous_leaf, leaf, _), has_valid_entry in rows:
+            _, position, version, topic, state, recorded_at, day, _, part, part_salt, _, _ = row
+            entry_faults: list[Discrepancy] = []
+            if self.has_entries and not has_valid_entry:
+                entry_faults = self._entry_faults(row, key, previous_leaf)
+            is_canonical = signature_proves_form and not entry_faults
+            faults, recorded = read_row(
+                position, stream, version, topic, state, recorded_at, day, is_signed=is_canonical
             )
-            wrong, recorded = read_row(
-                position,
-                stream,
-                version,
-                topic,
-                state,
-                recorded_at,
-                on,
-                is_signed=signed_form and not entry_faults,
-            )
-            wrong += entry_faults
+            faults += entry_faults
             command = NO_COMMAND
             if recorded is None:
-                readable = False
+                is_readable = False
             else:
                 history.append(recorded)
                 command = _command_of(recorded)
-                if position <= marks.after:
-                    wrong += check_part(
-                        position, recorded.commitment, body, body_salt, self.orders.get(position),
-                        is_signed=signed_form and not entry_faults,
+                if position <= marks.after:  # outside `marks`, so check its erasable part here
+                    order = self.erasure_orders.get(position)
+                    faults += check_part(
+                        position, recorded.commitment, part, part_salt, order,
+                        is_signed=is_canonical,
                     )  # fmt: skip
-                elif recorded.commitment is not None:
-                    marks.bind(position, recorded.commitment)
-            sound = leaf is not None and not wrong
-            marks.put(position, leaf or _NO_LEAF, recorded_at, command, sound=sound)
-            if wrong:
-                outcome.add(wrong)
-        return history if readable else None
+                elif recorded.commitment is not None:  # `erasable_parts.py` compares it later
+                    marks.put_event_commitment(position, recorded.commitment)
+            is_sound = leaf is not None and not faults
+            marks.put(position, leaf or _NO_LEAF, recorded_at, command, sound=is_sound)
+            if faults:
+                outcome.add(faults)
+        return history if is_readable else None
 
     def _entry_faults(
         self, row: TupleRow, key: bytes | None, previous: bytes | None
     ) -> list[Discrepancy]:
-        """Return what is wrong with an entry that is not the one it must be, or not signed."""
+        """Return the faults of an entry that does not match its event or is not validly signed."""
         stream, position, version, _, state, recorded_at, _, salt, _, _, entry, leaf = row
         signed_row = SignedRow(
             position, stream, version, state, salt, recorded_at, entry, leaf, key
         )
         return [
             Discrepancy(SIGNED, at_event(position), says)
-            for says in wrong_with(signed_row, previous, self.keys, self._verify)
+            for says in signed_entry_faults(signed_row, previous, self.keys, self._verify)
         ]
 
-    def _try_replay(self, stream: str, history: Sequence[AnyRecorded], outcome: Found) -> bool:
-        """Replay a stream, and return whether that was possible."""
+    def _try_replay(
+        self, stream: str, history: Sequence[AnyRecorded], outcome: PassOutcome
+    ) -> bool:
+        """Replay a stream, adding its faults to `outcome`; return whether the replay finished."""
         try:
             outcome.add(
                 [
@@ -559,7 +598,9 @@ def _unreplayable(stream: str, error: Exception) -> Discrepancy:
 
 
 def _command_of(recorded: AnyRecorded) -> int:
-    command, author = recorded.command, (recorded.corrects or recorded).by
+    """Return the hash of the command that recorded an event; for a copy, that of the correction."""
+    command = recorded.command
+    author = (recorded.corrects or recorded).by
     return NO_COMMAND if command is None else command_mark(author.person, command)
 
 

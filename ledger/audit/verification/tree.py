@@ -1,35 +1,41 @@
-"""The ledger's entries compared with the log's tree: its tiles, and the roots that others keep.
+"""Compare the ledger's entries with the transparency log's Merkle tree, as others saw it.
+
+A leaf of the tree is the hash of an event's signed entry. We recompute the root from the ledger's
+leaves at each size for which somebody holds one. If the trusted root differs, the published tiles
+show which leaves do. A tile is a file with up to `WIDTH` hashes of one level of the tree; a bundle
+is a file with the entries of one tile of leaves. `fold` returns the root over some hashes.
 
 The signed and witnessed tree decides. An entry that differs from its leaf there was tampered with.
 A ledger that is shorter than the tree was rolled back; one that differs from some position to the
 end, with valid signatures of the application, is a fork.
 
-The tree is the transparency log's Merkle tree, and a leaf is the hash of an event's signed
-entry. A tile is a published file with up to `WIDTH` hashes of one level of the tree.
+`marks` has what an earlier pass found for positions `marks.after` + 1 to `marks.upto`: each event's
+leaf, and whether the event is `SOUND` by itself. A `Frontier` is a tree's right edge, which is
+enough to append leaves and compute the root.
 """
 
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 from typing import NamedTuple
 
-from ledger.audit.verification.finding import FORK, GONE, WHOLE_LEDGER, Discrepancy, at_event
+from ledger.audit.verification.finding import FORK, UNCHECKABLE, WHOLE_LEDGER, Discrepancy, at_event
 from ledger.audit.verification.marks import MISSING, SOUND, Marks
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, join_messages
 from ledger.log.view import LogView
 from ledger.proofs.merkle.proofs import frontier_from_tiles
-from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MerkleError
 from ledger.proofs.merkle.tiles import HEIGHT, WIDTH, entries_path, tile_path, unpack_entries
 from ledger.proofs.merkle.tree import Frontier, fold, leaf_hashes, nodes_above
 
-SHOWN = 20
+MAX_LISTED_POSITIONS = 20
 """How many differing positions are listed."""
 
 
 class KeptTree(NamedTuple):
     """The size and the root of a tree of this log, as somebody keeps them."""
 
-    who: str
+    holder: str
     size: int
     root: bytes
     """Empty if only the size is known."""
@@ -39,31 +45,33 @@ class KeptTree(NamedTuple):
     """The name of the log, if it is known."""
 
 
-class Published:
+class PublishedTiles:
     """The published tiles of the log's tree, from the first event that is verified."""
 
     def __init__(self, view: LogView, size: int, after: int) -> None:
         """Read all tiles. `after` is the number of events verified before."""
         self.view, self.size = view, size
-        self.first = after // WIDTH
+        self.first_index = after // WIDTH
         self.root: bytes | None = None
-        """The root over all tiles; None if one is missing."""
-        self.gone: list[str] = []
-        self.spoiled: list[str] = []
+        """The root over all tiles; None if one that it needs is missing or malformed."""
+        self.missing_paths: list[str] = []
+        self.corrupt_paths: list[str] = []
         self.roots: dict[int, bytes] = {}
         """The root over each full tile."""
-        self._read_as: dict[int, bytes] = {}
+        self._digests_when_read: dict[int, bytes] = {}
         """The SHA-256 of each tile of leaves as it was read, because the file can change later."""
         self._read()
 
     def _read(self) -> None:
-        tree = self._edge(self.first * WIDTH) if self.first * WIDTH <= self.size else None
+        """Check each tile of leaves against its bundle, and compute the root over all of them."""
+        start = self.first_index * WIDTH
+        tree = self._edge(start) if start <= self.size else None  # None: no root can be computed
         for index, width in self.tiles():
-            hashes = self.tile(0, index, width)
+            hashes = self.tile(level=0, index=index, width=width)
             if hashes is None:
                 tree = None
                 continue
-            self._read_as[index] = sha256(hashes).digest()
+            self._digests_when_read[index] = sha256(hashes).digest()
             self._check_bundle(index, width, hashes)
             if width == WIDTH:
                 self.roots[index] = fold(hashes)
@@ -72,12 +80,12 @@ class Published:
             elif tree is not None:
                 tree.append_many(hashes)
         self.root = None if tree is None else tree.root()
-        if not self.first:
+        if self.first_index == 0:  # the higher levels are computed from all tiles of leaves
             self._check_higher_tiles(b"".join(self.roots.values()))
 
     def tiles(self) -> Iterator[tuple[int, int]]:
         """Yield the index and the width of each tile of leaves."""
-        for index in range(self.first, -(-self.size // WIDTH)):
+        for index in range(self.first_index, -(-self.size // WIDTH)):
             yield index, min(WIDTH, self.size - index * WIDTH)
 
     def leaves(self, index: int, width: int) -> bytes | None:
@@ -90,17 +98,17 @@ class Published:
 
     def had_leaves(self, index: int, leaves: bytes) -> bool:
         """Return whether a tile had these leaves when it was first read."""
-        return self._read_as.get(index) == sha256(leaves).digest()
+        return self._digests_when_read.get(index) == sha256(leaves).digest()
 
     def tile(self, level: int, index: int, width: int) -> bytes | None:
         """Return a tile; None, with its path noted, if it is missing or malformed."""
         try:
             hashes = self.view.tile(level, index, width)
         except MerkleError, OSError:
-            self.gone.append(tile_path(level, index, width))
+            self.missing_paths.append(tile_path(level, index, width))
             return None
         if len(hashes) != width * HASH_BYTES:
-            self.spoiled.append(tile_path(level, index, width))
+            self.corrupt_paths.append(tile_path(level, index, width))
             return None
         return hashes
 
@@ -109,34 +117,36 @@ class Published:
         try:
             return frontier_from_tiles(start, self.view.tile)
         except MerkleError, OSError:
-            self.gone.append(f"cây {start}")
+            self.missing_paths.append(f"cây {start}")
             return None
 
     def _check_bundle(self, index: int, width: int, hashes: bytes) -> None:
         """Compare a bundle of entries with its tile of leaves."""
         data = self.view.bundle(index, width)
         if data is None:
-            self.gone.append(entries_path(index, width))
+            self.missing_paths.append(entries_path(index, width))
             return
         try:
             matches = leaf_hashes(unpack_entries(data)[:width]) == hashes
         except MerkleError:
             matches = False
         if not matches:
-            self.spoiled.append(entries_path(index, width))
+            self.corrupt_paths.append(entries_path(index, width))
 
     def _check_higher_tiles(self, hashes: bytes) -> None:
         """Compare the higher tiles with the hashes computed from the tiles below."""
+        tile_bytes = WIDTH * HASH_BYTES
         level = 1
         while hashes:
-            for offset in range(0, len(hashes), WIDTH * HASH_BYTES):
-                own_hashes = hashes[offset : offset + WIDTH * HASH_BYTES]
-                index = offset // (WIDTH * HASH_BYTES)
-                tile_hashes = self.tile(level, index, len(own_hashes) // HASH_BYTES)
-                if tile_hashes is not None and tile_hashes != own_hashes:
-                    self.spoiled.append(tile_path(level, index, len(own_hashes) // HASH_BYTES))
-            full = len(hashes) - len(hashes) % (WIDTH * HASH_BYTES)
-            level, hashes = level + 1, nodes_above(hashes[:full], HEIGHT)
+            for index, offset in enumerate(range(0, len(hashes), tile_bytes)):
+                computed_tile = hashes[offset : offset + tile_bytes]
+                width = len(computed_tile) // HASH_BYTES
+                published_tile = self.tile(level, index, width)
+                if published_tile is not None and published_tile != computed_tile:
+                    self.corrupt_paths.append(tile_path(level, index, width))
+            full_tiles_end = len(hashes) - len(hashes) % tile_bytes
+            hashes = nodes_above(hashes[:full_tiles_end], HEIGHT)
+            level += 1
 
 
 def check_tree(
@@ -144,7 +154,7 @@ def check_tree(
     begin: Frontier,
     trees: Sequence[KeptTree],
     trusted_tree: KeptTree | None,
-    tiles: Published | None,
+    tiles: PublishedTiles | None,
 ) -> Iterator[Discrepancy]:
     """Compare the ledger's leaves with the roots that others keep, and with the published tiles.
 
@@ -152,10 +162,10 @@ def check_tree(
     policy accepts, and `tiles` has its tiles if the ledger is long enough.
     """
     for tree in trees:
-        if tree.size > marks.upto:
+        if tree.size > marks.upto:  # somebody has seen more events: the ledger was rolled back
             says = phrase(
                 "{who} có cây {size} sự kiện, sổ chỉ còn {upto}: sổ đã bị lùi",
-                who=tree.who,
+                who=tree.holder,
                 size=tree.size,
                 upto=marks.upto,
             )
@@ -166,19 +176,23 @@ def check_tree(
     roots = dict(_roots(marks, begin, [tree.size for tree in comparable], comparison))
     differing = [tree for tree in comparable if roots[tree.size] != tree.root]
     if trusted_tree is not None and tiles is not None and comparison is not None:
+        # Whichever side has the trusted root, the ledger or the tiles, shows the other's faults.
         if roots[trusted_tree.size] == trusted_tree.root:
             yield from _wrong_tiles(tiles, comparison, trusted_tree.root)
-        elif tiles.root == trusted_tree.root and comparison.many:
+        elif tiles.root == trusted_tree.root and comparison.difference_count:
             yield from _wrong_entries(marks, comparison, trusted_tree)
+            # The entries just reported explain every tree that includes them.
             differing = [tree for tree in differing if tree.size < comparison.first]
     for tree in differing:
-        sound = all(marks.state(p) == SOUND for p in range(marks.after + 1, tree.size + 1))
+        # If every event is valid by itself, another root means another history, not damage.
+        positions = range(marks.after + 1, tree.size + 1)
+        is_fork = all(marks.state(position) == SOUND for position in positions)
         says = phrase(
             "cây {size} sự kiện của sổ có gốc khác với gốc mà {who} giữ",
             size=tree.size,
-            who=tree.who,
+            who=tree.holder,
         )
-        yield Discrepancy(FORK if sound else "tree", WHOLE_LEDGER, _with_note(says, tree))
+        yield Discrepancy(FORK if is_fork else "tree", WHOLE_LEDGER, _with_note(says, tree))
 
 
 def _roots(
@@ -189,13 +203,12 @@ def _roots(
     for size in sizes:
         while tree.size < size:
             index, offset = divmod(tree.size, WIDTH)
-            if not offset and size - tree.size >= WIDTH:
-                known_root = comparison.same.get(index) if comparison else None
-                tree.append_full(
-                    known_root or fold(marks.leaves(index * WIDTH, (index + 1) * WIDTH)), HEIGHT
-                )
+            tile_end = (index + 1) * WIDTH
+            if offset == 0 and tile_end <= size:  # a whole tile, whose root may be known already
+                known_root = comparison.matching_roots.get(index) if comparison else None
+                tree.append_full(known_root or fold(marks.leaves(tree.size, tile_end)), HEIGHT)
             else:
-                tree.append_many(marks.leaves(tree.size, min(size, (index + 1) * WIDTH)))
+                tree.append_many(marks.leaves(tree.size, min(size, tile_end)))
         yield size, tree.root()
 
 
@@ -203,13 +216,13 @@ def _wrong_entries(
     marks: Marks, comparison: _LeafComparison, trusted_tree: KeptTree
 ) -> Iterator[Discrepancy]:
     """Find the entries that differ from the trusted tree, whose leaves are in the tiles."""
-    if comparison.other_history:
+    if comparison.is_other_history:
         says = phrase(
             "từ vị trí {first} sổ là một lịch sử khác với cây {size} sự kiện của {who}: sổ đã bị "
             "đưa lùi rồi ghi tiếp",
             first=comparison.first,
             size=trusted_tree.size,
-            who=trusted_tree.who,
+            who=trusted_tree.holder,
         )
         yield Discrepancy(FORK, WHOLE_LEDGER, _with_note(says, trusted_tree))
         return
@@ -223,9 +236,10 @@ def _wrong_entries(
                 "The entry is missing, or is not the one in the signed log.",
             ),
         )
-    if comparison.many > SHOWN:
+    if comparison.difference_count > MAX_LISTED_POSITIONS:
         says = phrase(
-            "và {count} mục nữa không phải là lá của cây đã ký", count=comparison.many - SHOWN
+            "và {count} mục nữa không phải là lá của cây đã ký",
+            count=comparison.difference_count - MAX_LISTED_POSITIONS,
         )
         yield Discrepancy("tree", phrase("đến vị trí {last}", last=comparison.last), says)
 
@@ -235,20 +249,22 @@ def _with_note(says: str, tree: KeptTree) -> str:
 
 
 def _wrong_tiles(
-    tiles: Published, comparison: _LeafComparison, root: bytes
+    tiles: PublishedTiles, comparison: _LeafComparison, root: bytes
 ) -> Iterator[Discrepancy]:
     """Find tiles that differ from the ledger, which has the trusted root."""
     location = phrase("nhật ký")
-    if missing := tiles.gone:
+    if missing := tiles.missing_paths:
         says = phrase(
             "{count} mảnh không còn ({first}…); chạy «thidua log rebuild»",
             count=len(missing),
             first=missing[0],
         )
-        yield Discrepancy(GONE, location, says)
-    elif tiles.root != root or tiles.spoiled or comparison.many:
+        yield Discrepancy(UNCHECKABLE, location, says)
+    elif tiles.root != root or tiles.corrupt_paths or comparison.difference_count:
         first_wrong = (
-            tiles.spoiled[0] if tiles.spoiled else phrase("lá {index}", index=comparison.first - 1)
+            tiles.corrupt_paths[0]
+            if tiles.corrupt_paths
+            else phrase("lá {index}", index=comparison.first - 1)
         )
         says = phrase("mảnh đã công bố không còn là của cây đã ký ({which})", which=first_wrong)
         yield Discrepancy("tiles", location, says)
@@ -257,37 +273,42 @@ def _wrong_tiles(
 class _LeafComparison:
     """The positions where the published leaves differ from the ledger's."""
 
-    def __init__(self, marks: Marks, tiles: Published) -> None:
+    def __init__(self, marks: Marks, tiles: PublishedTiles) -> None:
         """Compare them tile by tile, from the first marked event."""
         self.size = tiles.size
         self.positions: list[int] = []
         """The first positions that differ."""
-        self.many = self.first = self.last = 0
-        self.same: dict[int, bytes] = {}
+        self.difference_count = self.first = self.last = 0
+        """How many positions differ, and the first and the last of them; 0 if none does."""
+        self.matching_roots: dict[int, bytes] = {}
         """The root over each full tile that equals the ledger's leaves."""
-        self._sound = True
+        self._are_differing_sound = True
         for index, width in tiles.tiles():
             start = max(index * WIDTH, marks.after)
-            own_hashes = marks.leaves(start, index * WIDTH + width)
-            if index in tiles.roots and tiles.had_leaves(index, own_hashes):
-                self.same[index] = tiles.roots[index]
-            elif (hashes := tiles.leaves(index, width)) is not None:
-                self._compare(marks, start, own_hashes, hashes[len(hashes) - len(own_hashes) :])
+            ledger_leaves = marks.leaves(start, index * WIDTH + width)
+            if index in tiles.roots and tiles.had_leaves(index, ledger_leaves):
+                self.matching_roots[index] = tiles.roots[index]
+            elif (tile := tiles.leaves(index, width)) is not None:
+                verified_bytes = len(tile) - len(ledger_leaves)  # the leaves up to `marks.after`
+                self._compare(marks, start, ledger_leaves, tile[verified_bytes:])
 
-    def _compare(self, marks: Marks, start: int, own_hashes: bytes, tile_hashes: bytes) -> None:
-        for offset in range(0, len(own_hashes), HASH_BYTES):
-            if (
-                own_hashes[offset : offset + HASH_BYTES]
-                != tile_hashes[offset : offset + HASH_BYTES]
-            ):
+    def _compare(self, marks: Marks, start: int, ledger_leaves: bytes, tile_leaves: bytes) -> None:
+        for offset in range(0, len(ledger_leaves), HASH_BYTES):
+            end = offset + HASH_BYTES
+            if ledger_leaves[offset:end] != tile_leaves[offset:end]:
                 position = start + offset // HASH_BYTES + 1
-                self._sound = self._sound and marks.state(position) == SOUND
+                if self._are_differing_sound:
+                    self._are_differing_sound = marks.state(position) == SOUND
                 self.first = self.first or position
-                self.last, self.many = position, self.many + 1
-                if len(self.positions) < SHOWN:
+                self.last = position
+                self.difference_count += 1
+                if len(self.positions) < MAX_LISTED_POSITIONS:
                     self.positions.append(position)
 
     @property
-    def other_history(self) -> bool:
+    def is_other_history(self) -> bool:
         """Return whether all entries from the first difference on differ, with valid signatures."""
-        return self._sound and self.many == self.size - self.first + 1 > 0
+        tail_length = self.size - self.first + 1
+        return (
+            self._are_differing_sound and tail_length > 0 and self.difference_count == tail_length
+        )

@@ -1,5 +1,10 @@
 """The verifier of a ledger. `thidua verify`, the service at its start and the tests all run it.
 
+Each event has a signed "entry", which is a leaf in the Merkle tree of a public transparency log.
+The log publishes the tree's hashes in files ("tiles"), and its size and root in signed checkpoints.
+A "promise" is a position and leaf that were confirmed to a caller. `Marks` are per-event arrays in
+shared memory, for the positions being checked: those above `after`, to `upto`.
+
 These are the invariants, each with the module that checks it:
 
 1.  Positions are 1, 2, 3, … up to the head, versions likewise in each stream, and no event was
@@ -13,7 +18,7 @@ These are the invariants, each with the module that checks it:
 5.  Every read model equals a fold of all events (`read_models`, `checksums`).
 6.  Every command names the events that it recorded, and no others (`commands`).
 7.  Every file that was uploaded or that an event names is kept, unchanged (`files`).
-8.  Every regulation that a season adopted is shipped with the adopted text (`regulations`).
+8.  Every adopted regulation is shipped, or was issued, with the adopted text (`regulations`).
 9.  Every hearing file can be reproduced from the events before it, and every evidence bundle was
     recorded with the last event of each of its streams (`documents`).
 10. The names and accounts stored outside the journal are those that its events give (`persons`).
@@ -56,25 +61,25 @@ from ledger.audit.verification.documents import check_bundles, check_hearing_fil
 from ledger.audit.verification.earlier_logs import (
     add_earlier_logs,
     check_earlier_promises,
-    recovered_keys,
+    recovered_key_remarks,
     successor_logs,
 )
 from ledger.audit.verification.entries import (
     NOT_BEGUN,
     Verify,
+    count_events_without_entry,
     known_keys,
-    strays,
+    stray_entries_and_keys,
     trust_in_keys,
-    without_entry,
 )
-from ledger.audit.verification.erasable_parts import check_parts, open_parts
+from ledger.audit.verification.erasable_parts import check_parts, mark_part_commitments
 from ledger.audit.verification.files import check_files, check_named_files
 from ledger.audit.verification.finding import (
-    GONE,
     REMARK,
     SIGNED,
     TIMES,
     TRUST,
+    UNCHECKABLE,
     UNREADABLE,
     WHOLE_LEDGER,
     Discrepancy,
@@ -87,46 +92,51 @@ from ledger.audit.verification.kept_checkpoints import (
     read_kept_checkpoints,
 )
 from ledger.audit.verification.marks import Marks
-from ledger.audit.verification.order import check_clock, check_order, clock_steps
+from ledger.audit.verification.order import check_clock, check_order, clock_confirmations
 from ledger.audit.verification.persons import check_accounts, check_names
 from ledger.audit.verification.read_models import can_compare, check_read_models, count_rows
-from ledger.audit.verification.regulations import check_regulations, taken_over
+from ledger.audit.verification.regulations import check_regulations, taken_over_remarks
 from ledger.audit.verification.rows import (
+    check_column_types,
     check_columns,
-    check_kinds,
     check_stray_parts,
-    orders_of,
-    what_is_erased,
+    erasure_findings,
+    erasure_orders_by_position,
 )
-from ledger.audit.verification.streams import CONTENT_ERRORS, EXCUSED, Found, Pass
-from ledger.audit.verification.tree import KeptTree, Published, check_tree
+from ledger.audit.verification.streams import (
+    CONTENT_ERRORS,
+    EXCUSED_KEY,
+    PassOutcome,
+    VerificationPass,
+)
+from ledger.audit.verification.tree import KeptTree, PublishedTiles, check_tree
 from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.mapper import decode
-from ledger.journal.server.connecting import connect, only_reads
+from ledger.journal.server.connecting import connect, is_standby
 from ledger.journal.server.postgres import HOLD_TABLES
 from ledger.kernel.bilingual import both
-from ledger.kernel.system_errors import is_there
-from ledger.log.announced import out_of_turn
+from ledger.kernel.system_errors import path_exists
+from ledger.log.key_rotation import signed_by_wrong_key
 from ledger.log.view import LogView
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proofs import frontier_from_tiles
-from ledger.proofs.merkle.reading import HASH_BYTES, MerkleError, bytes_of
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MerkleError, parse_base64
 from ledger.proofs.merkle.tree import Frontier
 from ledger.proofs.signing.signatures import verify
 
 QUICK_TAIL = 500
 """How many of the last events a quick verification (`Request.quick`) reads."""
-BEGAN = "việc bắt đầu ký mục"
-UNCOMPARED = both(
+ENTRIES_BEGUN_HOLDER = "việc bắt đầu ký mục"
+READ_ONLY_REMARK = both(
     "máy chủ PostgreSQL chỉ cho đọc nên bảng đọc chưa được so với sự kiện; muốn so thì chạy lệnh "
     "này trên máy chủ chính",
     "This PostgreSQL is read-only, so the read models were not compared with the events. Run "
     "this on the primary.",
 )
-NOT_REBUILT = both(
+NOT_REBUILT_REMARK = both(
     "bảng đọc do một phiên bản khác của chương trình lập nên chưa được so với sự kiện; hãy chạy "
     "«thidua rebuild»",
     "Another release built the read models, so they were not compared with the events. Run "
@@ -158,13 +168,13 @@ class Request:
     """Whether the application's signatures are verified."""
     verify_fn: Verify = verify
     """Verifies one signature of the application."""
-    every_form: bool = False
-    """Whether events must be canonical JSON even where the application's signature is valid."""
+    always_check_form: bool = False
+    """Whether events with a valid signature are checked for canonical JSON, too."""
     quick: bool = False
     """Whether only the order, the commands, the regulations and the last events are checked."""
     excused_keys: Collection[str] = ()
     """Ids of keys whose signatures are accepted unchecked if their public key is missing."""
-    lost: Collection[str] = ()
+    lost_streams: Collection[str] = ()
     """Streams whose loss was accepted: their rows are checked, but they are in no read model."""
     processes: int = field(default_factory=lambda: os.cpu_count() or 1)
     """How many worker processes read a long ledger; 0: this process reads it."""
@@ -175,6 +185,7 @@ class Request:
             witnesses = self.view.state(position).witnesses if self.view else ()
         except MerkleError:  # the verdict is the verifier's alone
             return False
+        # A witness is not independent if it runs on this machine (`here`) or in the same office.
         return not all(witness.here or witness.same_operator for witness in witnesses)
 
 
@@ -195,7 +206,8 @@ class VerificationResult:
     @property
     def mistimed(self) -> list[int]:
         """Return in order the positions of the events whose time the witnesses rule out."""
-        return sorted(int(f.where.split()[-1]) for f in self.findings if f.check == TIMES)
+        locations = (finding.where for finding in self.findings if finding.check == TIMES)
+        return sorted(int(location.split()[-1]) for location in locations)  # "event 12" gives 12
 
     @property
     def code(self) -> int:
@@ -206,10 +218,11 @@ class VerificationResult:
 
 def verify_ledger(request: Request, report: Report = lambda *_: None) -> VerificationResult:
     """Verify a ledger. Raises psycopg.Error if the database cannot be read."""
-    checkpoints, promises_size = KeptCheckpoints(), 0
+    checkpoints = KeptCheckpoints()
+    promises_size = 0
     if request.view:
         checkpoints = read_kept_checkpoints(request.view, request.policy, request.pins, verify)
-    if request.promises and is_there(request.promises):
+    if request.promises and path_exists(request.promises):
         promises_size = request.promises.stat().st_size
     begin, trust_faults = _verified_before(request)
     if begin is None:
@@ -219,7 +232,7 @@ def verify_ledger(request: Request, report: Report = lambda *_: None) -> Verific
         connection.execute(HOLD_TABLES)
         # The worker processes keep all processors busy.
         connection.execute("set local max_parallel_workers_per_gather = 0")
-        if changed_columns := [*check_kinds(connection)]:
+        if changed_columns := [*check_column_types(connection)]:
             return VerificationResult(0, [*checkpoints.findings, *changed_columns])
         return _Snapshot(request, connection, checkpoints, promises_size, begin).verdict(report)
 
@@ -245,7 +258,7 @@ def _verified_before(request: Request) -> tuple[Frontier | None, list[Discrepanc
     return begin, []
 
 
-class _Unreadable(Exception):  # noqa: N818 — a result, not an error
+class _UnreadableRows(Exception):  # noqa: N818 — a result, not an error
     """No program can read the rows of the events, so nothing else can be checked."""
 
     def __init__(self, findings: list[Discrepancy]) -> None:
@@ -258,10 +271,10 @@ class _OtherTables(NamedTuple):
 
     order: list[Discrepancy]
     strays: list[Discrepancy]
-    published: Published | None
-    doubtful: list[int]
+    tiles: PublishedTiles | None
+    doubtful_parts: list[int]
     """Positions whose erasable part must be checked in any case."""
-    distinct: bool
+    has_disjoint_commands: bool
     """Whether no two commands claim the same event."""
 
 
@@ -279,34 +292,40 @@ class _Snapshot:
         """Take a connection that has begun its snapshot."""
         self.request = request
         self.connection = connection
-        self.promised = promises_size
+        self.promises_size = promises_size
         """The length of the file of promises before the snapshot."""
-        self.begin = begin
+        self.verified_tree = begin
         """The tree of the events that were verified before."""
-        self.followers = successor_logs(connection)
-        self.kept = checkpoints
+        self.successions = successor_logs(connection)
+        self.checkpoints = checkpoints
         if request.view:
-            self.kept = add_earlier_logs(
-                checkpoints, self.followers, request.view, request.policy, verify
+            self.checkpoints = add_earlier_logs(
+                checkpoints, self.successions, request.view, request.policy, verify
             )
         self.head = last_position(connection)
-        last = self._last_position()
-        after = max(min(self.head, last) - QUICK_TAIL, 0) if request.quick else begin.size
-        self.marks = Marks(after, last, in_memory=request.quick)
-        self.without_entry = without_entry(connection)
-        self.orders = orders_of(connection)
+        upto = self._last_position()
+        after = max(min(self.head, upto) - QUICK_TAIL, 0) if request.quick else begin.size
+        self.marks = Marks(after, upto, in_memory=request.quick)
+        self.without_entry = count_events_without_entry(connection)
+        """The numbers of unsigned events and of all events; None if the first event is signed."""
+        self.erasure_orders = erasure_orders_by_position(connection)
         self.trust = trust_in_keys(connection, request.apps)
-        self.reading = Pass(
+        self.event_pass = self._build_event_pass()
+
+    def _build_event_pass(self) -> VerificationPass:
+        request = self.request
+        unsigned_count, event_count = self.without_entry or (0, 0)
+        placeholder_keys = dict.fromkeys(request.excused_keys, (EXCUSED_KEY, ""))
+        return VerificationPass(
             request.conninfo,
             self.marks,
-            dict.fromkeys(request.excused_keys, (EXCUSED, ""))
-            | known_keys(self.trust, request.apps),
-            request.verify_fn if request.signatures else None,
-            self.orders,
-            begun=self.without_entry is None or self.without_entry[0] < self.without_entry[1],
-            every_form=request.every_form,
-            tail=request.quick,
-            lost=request.lost,
+            keys=placeholder_keys | known_keys(self.trust, request.apps),
+            verify=request.verify_fn if request.signatures else None,
+            erasure_orders=self.erasure_orders,
+            has_entries=self.without_entry is None or unsigned_count < event_count,
+            always_check_form=request.always_check_form,
+            is_tail_only=request.quick,
+            lost_streams=request.lost_streams,
         )
 
     def _last_position(self) -> int:
@@ -318,32 +337,33 @@ class _Snapshot:
         row = self.connection.execute(
             "select count(*), coalesce(max(notification_id), 0) from ledger.events"
         ).fetchone()
-        events, last = row or (0, 0)
-        largest_size = max((tree.size for tree in self.kept.kept), default=0)
-        return int(min(max(self.head, last), 2 * (events + largest_size) + 1_000))
+        event_count, last_stored = row or (0, 0)
+        largest_size = max((tree.size for tree in self.checkpoints.trees), default=0)
+        generous_cap = 2 * (event_count + largest_size) + 1_000
+        return int(min(max(self.head, last_stored), generous_cap))
 
     def verdict(self, report: Report) -> VerificationResult:
-        """Check every invariant."""
+        """Check the invariants, only some of them in a quick run, and return the result."""
         last = self.marks.upto
         try:
-            outcome, others = self.reading.run(
+            outcome, others = self.event_pass.run(
                 self.connection,
                 lambda count: report(count, last),
                 self.request.processes,
                 self._check_other_tables,
             )
-        except _Unreadable as unreadable:
-            return VerificationResult(0, [*self.kept.findings, *unreadable.findings])
+        except _UnreadableRows as unreadable:
+            return VerificationResult(0, [*self.checkpoints.findings, *unreadable.findings])
         # The workers have ended, so the remaining scans may use all processors.
         self.connection.execute("set local max_parallel_workers_per_gather to default")
-        findings = [*self.kept.findings, *self._check_events(outcome, others)]
+        findings = [*self.checkpoints.findings, *self._check_events(outcome, others)]
         if self.request.quick:
-            if not outcome.broken:
+            if not outcome.has_unreadable:
                 findings += check_commands_in_database(self.connection)
                 findings += check_regulations(self.connection)
             return VerificationResult(self.head, findings)
-        findings += self._check_log(others.published)
-        erasures = what_is_erased(self.connection)
+        findings += self._check_log(others.tiles)
+        erasures = erasure_findings(self.connection)
         remarks = self._remarks()
         self.connection.execute("savepoint checked_events")
         try:
@@ -353,91 +373,104 @@ class _Snapshot:
             says = phrase("điều tựa trên các sự kiện không đọc được: {error}", error=repr(error))
             findings.append(Discrepancy(UNREADABLE, WHOLE_LEDGER, says))
         return VerificationResult(
-            self.head,
-            [finding for finding in findings if finding.check != REMARK],
-            erasures,
-            remarks,
-            self._newest(),
-            [finding for finding in findings if finding.check == REMARK],
+            events=self.head,
+            findings=[finding for finding in findings if finding.check != REMARK],
+            erased=erasures,
+            remarks=remarks,
+            newest=self._newest(),
+            noted=[finding for finding in findings if finding.check == REMARK],
         )
 
     def _check_other_tables(self) -> _OtherTables:
-        """Check the tables besides the events. Raises _Unreadable if event rows are corrupt."""
-        connection, marks, trusted_tree = self.connection, self.marks, self.kept.trusted
+        """Run the checks that this process does while the workers read the events.
+
+        Raises _UnreadableRows if a row of an event has null or impossible columns.
+        """
+        connection, marks, trusted_tree = self.connection, self.marks, self.checkpoints.trusted
         if unreadable := [*check_columns(connection)]:
-            raise _Unreadable(unreadable)
+            raise _UnreadableRows(unreadable)
         tiles = None
         if self.request.view and trusted_tree and marks.after <= trusted_tree.size <= marks.upto:
-            tiles = Published(self.request.view, trusted_tree.size, marks.after)
-        # Without all public keys, the announcements that say whose turn it is cannot be followed.
+            tiles = PublishedTiles(self.request.view, trusted_tree.size, marks.after)
+        # Without all public keys, the announced key changes cannot be followed, so it is unknown
+        # which key had to sign an entry.
         lacks_keys = not self.trust.apps.keys() >= {*self.request.excused_keys}
-        entry_faults = [
-            *strays(connection),
-            *(
-                (at_event(position), says)
-                for position, says in out_of_turn(connection, self.trust, marks.after)
-                if not lacks_keys
-            ),
-        ]
+        entry_faults = list(stray_entries_and_keys(connection))
+        for position, says in signed_by_wrong_key(connection, self.trust, marks.after):
+            if not lacks_keys:
+                entry_faults.append((at_event(position), says))
         is_full_run = not self.request.quick
         return _OtherTables(
-            order=[*check_order(connection, self.head, self.begin.size)],
+            order=[*check_order(connection, self.head, self.verified_tree.size)],
             strays=[
                 *(Discrepancy(SIGNED, location, says) for location, says in entry_faults),
                 *check_stray_parts(connection),
             ],
-            published=tiles,
-            doubtful=open_parts(connection, marks, is_signed=self.reading.signed_form),
-            distinct=is_full_run and mark_commands(connection, marks),
+            tiles=tiles,
+            doubtful_parts=mark_part_commitments(
+                connection, marks, is_signed=self.event_pass.signature_proves_form
+            ),
+            has_disjoint_commands=is_full_run and mark_commands(connection, marks),
         )
 
-    def _check_events(self, outcome: Found, others: _OtherTables) -> Iterator[Discrepancy]:
+    def _check_events(self, outcome: PassOutcome, others: _OtherTables) -> Iterator[Discrepancy]:
         """Yield what is wrong with the events, their entries, streams and erasable parts."""
         for wrong in check_parts(
             self.connection,
             self.marks,
-            others.doubtful,
-            self.orders,
-            is_signed=self.reading.signed_form,
+            others.doubtful_parts,
+            self.erasure_orders,
+            is_signed=self.event_pass.signature_proves_form,
         ):
             outcome.add([wrong])
         yield from others.order
-        if self.without_entry and not self.reading.begun:
+        if self.without_entry and not self.event_pass.has_entries:
             # With a log this decides nothing: the events can still be signed (`thidua log begin`).
-            check = GONE if self.request.view else SIGNED
-            yield Discrepancy(check, WHOLE_LEDGER, NOT_BEGUN.format(self.without_entry[1]))
+            check = UNCHECKABLE if self.request.view else SIGNED
+            _, event_count = self.without_entry
+            yield Discrepancy(check, WHOLE_LEDGER, NOT_BEGUN.format(event_count))
         yield from outcome.findings
-        if outcome.more:
+        if outcome.omitted_count:
             yield Discrepancy(
-                SIGNED, WHOLE_LEDGER, phrase("và {count} sai lệch nữa", count=outcome.more)
+                SIGNED, WHOLE_LEDGER, phrase("và {count} sai lệch nữa", count=outcome.omitted_count)
             )
         yield from others.strays
 
-    def _check_log(self, tiles: Published | None) -> Iterator[Discrepancy]:
-        """Compare the entries with the log's tree, and with what others keep of it."""
-        marks, checkpoints = self.marks, self.kept
+    def _check_log(self, tiles: PublishedTiles | None) -> Iterator[Discrepancy]:
+        """Compare the entries with the log's trees and promises, and check the events' times."""
+        marks, checkpoints = self.marks, self.checkpoints
         first_trees = _trees_at_beginning(self.connection)
         yield from check_tree(
-            marks, self.begin, [*checkpoints.kept, *first_trees], checkpoints.trusted, tiles
+            marks,
+            self.verified_tree,
+            [*checkpoints.trees, *first_trees],
+            checkpoints.trusted,
+            tiles,
         )
-        older = max((tree.size for tree in first_trees), default=0)
-        yield from check_times(marks, checkpoints, older, clock_steps(self.connection))
+        last_backfilled = max((tree.size for tree in first_trees), default=0)  # signed afterwards
+        confirmations = clock_confirmations(self.connection)
+        yield from check_times(marks, checkpoints, last_backfilled, confirmations)
         if self.request.promises:
             trusted_size = max(marks.after, checkpoints.trusted.size if checkpoints.trusted else 0)
-            yield from check_promises(marks, trusted_size, self.request.promises, self.promised)
+            yield from check_promises(
+                marks, trusted_size, self.request.promises, self.promises_size
+            )
         if self.request.view:
             yield from check_clock(self.connection, self.head)
-            yield from check_earlier_promises(marks, self.request.view, self.followers)
+            yield from check_earlier_promises(marks, self.request.view, self.successions)
 
-    def _check_references(self, outcome: Found, others: _OtherTables) -> Iterator[Discrepancy]:
+    def _check_references(
+        self, outcome: PassOutcome, others: _OtherTables
+    ) -> Iterator[Discrepancy]:
         """Compare with the events everything that refers to them or is made from them."""
-        if outcome.broken:
+        if outcome.has_unreadable:
             return  # the events must be readable for this
         connection, marks = self.connection, self.marks
-        if not (others.distinct and marks.as_claimed()):
+        are_commands_sound = others.has_disjoint_commands and marks.commands_match_claims()
+        if not are_commands_sound:  # only then is the detailed check needed
             yield from check_commands(connection, marks)
         yield from check_regulations(connection)
-        if not marks.after:
+        if marks.after == 0:  # a verification from the first event
             yield from check_files(connection)
         yield from check_named_files(connection, marks.after)
         yield from check_hearing_files(connection, marks.after)
@@ -447,38 +480,38 @@ class _Snapshot:
         if can_compare(connection):
             yield from self._check_surplus_rows(outcome)
 
-    def _check_surplus_rows(self, outcome: Found) -> Iterator[Discrepancy]:
-        """Find rows of read models that no event gives; the rows that events give are compared."""
+    def _check_surplus_rows(self, outcome: PassOutcome) -> Iterator[Discrepancy]:
+        """Find live rows of read models that no event gives; the event pass checked the others."""
+        after = self.marks.after
         reported_rows = {
             finding.where for finding in outcome.findings if finding.check == "read models"
         }
-        rows = count_rows(self.connection, self.marks.after, without=outcome.sums)
-        surplus = [name for name, many in rows.items() if many != outcome.rows[name]]
-        if not surplus or (reported_rows and self.marks.after):
+        live_counts = count_rows(self.connection, after, without=outcome.checksums)
+        tables = [name for name, count in live_counts.items() if count != outcome.rows[name]]
+        if not tables:
             return
-        if self.marks.after:
+        if after == 0:  # a full verification folds everything again, to name the rows
+            for finding in check_read_models(
+                self.connection, self.marks.upto, self.request.lost_streams
+            ):
+                if finding.where not in reported_rows:
+                    yield finding
+        elif not reported_rows:  # a partial one names the tables, unless it has reported rows
             says = both("thừa so với dựng lại từ đầu", "A rebuild does not give these rows.")
-            for name in surplus:
-                location = both(
-                    f"{name}, từ vị trí {self.marks.after + 1}",
-                    f"{name}, from event {self.marks.after + 1}",
-                )
+            for name in tables:
+                location = both(f"{name}, từ vị trí {after + 1}", f"{name}, from event {after + 1}")
                 yield Discrepancy("read models", location, says)
-            return
-        for finding in check_read_models(self.connection, self.marks.upto, self.request.lost):
-            if finding.where not in reported_rows:
-                yield finding
 
     def _remarks(self) -> list[str]:
-        """Return what every verification of this ledger says, sound or not."""
-        reason = UNCOMPARED if only_reads(self.connection) else NOT_REBUILT
+        """Return remarks on checkpoints, recovered keys, taken-over rules and skipped checks."""
+        reason = READ_ONLY_REMARK if is_standby(self.connection) else NOT_REBUILT_REMARK
         caveats = [] if can_compare(self.connection) else [reason]
-        recorded = [*recovered_keys(self.connection), *taken_over(self.connection)]
-        return [*self.kept.remarks, *recorded, *caveats]
+        recorded = [*recovered_key_remarks(self.connection), *taken_over_remarks(self.connection)]
+        return [*self.checkpoints.remarks, *recorded, *caveats]
 
     def _newest(self) -> Note | None:
         """Return the newest trusted checkpoint, if the ledger has all its events."""
-        newest = self.kept.trusted
+        newest = self.checkpoints.trusted
         if newest is None or not newest.note or newest.size > self.head:
             return None
         return Note.parse(newest.note)
@@ -498,5 +531,11 @@ def _trees_at_beginning(connection: Connection[TupleRow]) -> list[KeptTree]:
     for topic, state in rows.fetchall():
         with suppress(ValueError, LookupError, RecursionError, MerkleError):
             facts: EntriesBegun = decode(topic, bytes(state)).facts
-            trees.append(KeptTree(BEGAN, facts.last, bytes_of(facts.root, BEGAN, HASH_BYTES)))
+            trees.append(
+                KeptTree(
+                    ENTRIES_BEGUN_HOLDER,
+                    facts.last,
+                    parse_base64(facts.root, ENTRIES_BEGUN_HOLDER, HASH_BYTES),
+                )
+            )
     return trees

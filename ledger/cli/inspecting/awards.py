@@ -7,11 +7,12 @@ import typer
 
 from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.score_wording import award_lines, award_status, tie_text
-from ledger.cli.inspecting.wording import AnswerWords, code_name, join_parts
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
+from ledger.cli.inspecting.wording import AnswerFormatter, code_name, join_parts
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.screen import All, say_lines
-from ledger.questions.awarding.award_faults import TASK_TITLES, open_ends
-from ledger.questions.awarding.award_register import AwardRegister, QuotaTold, award_register
+from ledger.questions.awarding.award_faults import TASK_TITLES, open_tasks_by_award
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_views import AwardRegister, QuotaTold
 from ledger.questions.awarding.loose_ends import loose_ends
 
 app = typer.Typer()
@@ -27,26 +28,28 @@ def awards_command(
 ) -> None:
     """Sổ khen thưởng của năm: số lượng, từng đơn vị được đề nghị gì, đến đâu, trái quy định gì."""
     with reading_ledger() as ledger:
-        answer = award_register(ledger, season, as_of=moment(as_of), valid_on=day(valid_on))
+        answer = award_register(
+            ledger, season, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
         end_with_json(answer, wanted=json)
-        say_lines(register_lines(AnswerWords(ledger, answer, season), answer, whole=whole))
+        say_lines(register_lines(AnswerFormatter(ledger, answer, season), answer, whole=whole))
 
 
-def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
+def register_lines(words: AnswerFormatter, answer: AwardRegister, *, whole: bool) -> Iterator[str]:
     """Yield counts, then quotas and awards: all if `whole`, else only those needing attention."""
     position, awards = answer.as_of.position, answer.awards
-    ends = open_ends(
+    ends = open_tasks_by_award(
         awards, loose_ends(words.ledger, answer.season, as_of=position, valid_on=answer.valid_on)
     )
     yield tr(
         "Khen thưởng năm {season}: {count} trường hợp, chưa đúng quy định: {faulty}",
         season=answer.season, count=len(awards), faulty=sum(bool(award.faults) for award in awards),
     )  # fmt: skip
-    yield words.regulation()
+    yield words.regulation_line()
     for level in words.rules.in_order(award.level for award in awards):
         counts = Counter(award_status(award) for award in awards if award.level == level)
         statuses = (f"{count} {status}" for status, count in counts.most_common())
-        yield f"{words.rung(level)}: {', '.join(statuses)}"
+        yield f"{words.award_name(level)}: {', '.join(statuses)}"
     if whole and (guidance := answer.guidance):
         yield join_parts(
             tr("Hướng dẫn hằng năm: {document}", document=guidance.document.printed),
@@ -67,15 +70,15 @@ def register_lines(words: AnswerWords, answer: AwardRegister, *, whole: bool) ->
     yield ""
     if not whole:
         yield tr("Xem mọi chỉ tiêu và trường hợp: thêm --all.")
-    yield from words.foot()
+    yield from words.footer_lines()
 
 
-def _quota(words: AnswerWords, quota: QuotaTold) -> str:
+def _quota(words: AnswerFormatter, quota: QuotaTold) -> str:
     room = tr(
         "không nêu số lượng" if quota.quota is None else "số lượng {count}", count=quota.quota
     )
     return join_parts(
-        f"{words.rung(quota.level)}: {room}",
+        f"{words.award_name(quota.level)}: {room}",
         tr(
             "suy tôn {nominated}, đề nghị {proposed}, đã tặng {granted}",
             nominated=quota.nominated, proposed=quota.proposed, granted=quota.granted,

@@ -6,8 +6,8 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import tr
-from ledger.cli.inspecting.wording import AnswerWords, source_suffix
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
+from ledger.cli.inspecting.wording import AnswerFormatter, source_suffix
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.disagreements.complaint import ComplaintTold, complaint
@@ -26,11 +26,15 @@ def complaint_command(
 ) -> None:
     """Một khiếu nại về khen thưởng: các việc đã làm và từng thời hạn của Luật Khiếu nại."""
     with reading_ledger() as ledger:
-        answer = complaint(ledger, season, code, as_of=moment(as_of), valid_on=day(valid_on))
-        AnswerWords.say(ledger, answer, _complaint_lines, season, json=json, whole=whole)
+        answer = complaint(
+            ledger, season, code, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
+        AnswerFormatter.print_answer(
+            ledger, answer, _complaint_lines, season, json=json, whole=whole
+        )
 
 
-def _complaint_lines(words: AnswerWords, answer: ComplaintTold) -> Iterator[str]:
+def _complaint_lines(words: AnswerFormatter, answer: ComplaintTold) -> Iterator[str]:
     """Yield a complaint's stage and matter, its deadlines, what is lacking, and its events."""
     matter = answer.matter
     yield f"{answer.complaint}: {tr(answer.stage_name)}"
@@ -44,9 +48,11 @@ def _complaint_lines(words: AnswerWords, answer: ComplaintTold) -> Iterator[str]
     yield from (f"· {in_chosen_language(clock.says)}" for clock in answer.clocks)
     yield from (tr("Lưu ý: {finding}", finding=finding) for finding in answer.findings)
     for debt in answer.owed:
-        yield words.names.within(tr("Chưa xong: {debt}: {waits}", debt=debt.says, waits=debt.waits))
+        yield words.names.replace_codes(
+            tr("Chưa xong: {debt}: {waits}", debt=debt.says, waits=debt.waiting_text)
+        )
     yield ""
     for event in answer.events:
-        yield from words.event(event)
+        yield from words.event_lines(event)
     yield ""
-    yield from words.foot()
+    yield from words.footer_lines()

@@ -13,14 +13,14 @@ from ledger.aggregates.dispute import DisputeStage, HearingFile, ProcedureHeard,
 from ledger.aggregates.dispute.terms import OUTCOMES, Kind
 from ledger.cli.console import tr
 from ledger.cli.inspecting.wording import (
-    AnswerWords,
+    AnswerFormatter,
     code_name,
-    day_named,
+    criterion_code_text,
+    day_text,
     join_parts,
-    line_named,
     source_suffix,
 )
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.screen import All
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
@@ -45,23 +45,25 @@ def dispute_command(
 ) -> None:  # fmt: skip
     """Một ý kiến khác nhau qua từng vòng: các bên, biểu quyết, quyết định, thông báo."""
     with reading_ledger() as ledger:
-        answer = dispute(ledger, season, dispute_code, as_of=moment(as_of), valid_on=day(valid_on))
-        AnswerWords.say(ledger, answer, _dispute_lines, season, json=json, whole=whole)
+        answer = dispute(
+            ledger, season, dispute_code, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
+        AnswerFormatter.print_answer(ledger, answer, _dispute_lines, season, json=json, whole=whole)
 
 
-def _dispute_lines(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
+def _dispute_lines(words: AnswerFormatter, answer: DisputeTold) -> Iterator[str]:
     """Yield a disagreement's ending, its matter and what it changed; with `--all`, its rounds."""
     ruling = decided_ruling(words.ledger, answer.season, answer.dispute, words.cut)
-    yield from _ending(words, answer, ruling)
-    yield from _matter(words, answer)
+    yield from _ending_lines(words, answer, ruling)
+    yield from _matter_lines(words, answer)
     if ruling:
         handed_over = {handover.says for handover in ruling.handovers}
         changes = (change for change in ruling.changes if change not in handed_over)
         for change in (*changes, *ruling.orders, *(request.says for request in ruling.follow_ups)):
-            yield f"· {words.names.within(in_chosen_language(change))}."
-    for round_ in answer.rounds if words.whole else answer.rounds[-1:]:
+            yield f"· {words.names.replace_codes(in_chosen_language(change))}."
+    for round_ in answer.rounds if words.show_all else answer.rounds[-1:]:
         yield ""
-        if words.whole:
+        if words.show_all:
             stage = code_name(round_.stage, names_of(DisputeStage))
             yield join_parts(
                 tr("Vòng {round}: {stage}", round=round_.round, stage=stage),
@@ -69,18 +71,20 @@ def _dispute_lines(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
                 and tr("kết quả: {outcome}", outcome=code_name(round_.outcome, OUTCOMES)),
             )
             for event in round_.events:
-                yield from words.event(event)
+                yield from words.event_lines(event)
             if round_.told:
                 yield tr("Đã thông báo tới: {units}", units=round_.told)
         elif answer.decision:
-            yield from words.source(answer.decision)
+            yield from words.source_lines(answer.decision)
         for flaw in round_.flaws:
             yield tr("Thiếu sót về trình tự, không làm mất hiệu lực: {flaw}", flaw=flaw)
-    yield "" if words.whole else tr("Xem từng bước: thêm --all.")
-    yield from words.foot()
+    yield "" if words.show_all else tr("Xem từng bước: thêm --all.")
+    yield from words.footer_lines()
 
 
-def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) -> Iterator[str]:
+def _ending_lines(
+    words: AnswerFormatter, answer: DisputeTold, ruling: RulingView | None
+) -> Iterator[str]:
     """Yield how a disagreement ended or where it stands, and each award that changed hands."""
     if ruling is None:
         ending = tr("Giai đoạn: {stage}", stage=code_name(answer.stage, names_of(DisputeStage)))
@@ -96,7 +100,7 @@ def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) 
         ending = tr("Hội đồng quyết định khác với ý kiến các bên")
     if answer.figure is not None and answer.points not in {None, answer.figure}:
         ending += tr("; điểm từ {before} thành {after}", before=answer.figure, after=answer.points)
-    refusal = answer.declined and words.names.within(in_chosen_language(answer.declined))
+    refusal = answer.declined and words.names.replace_codes(in_chosen_language(answer.declined))
     yield join_parts(ending, refusal, between=", ") + "."
     for handover in ruling.handovers if ruling else ():
         sides = {
@@ -107,11 +111,11 @@ def _ending(words: AnswerWords, answer: DisputeTold, ruling: RulingView | None) 
         moves = (
             f"{verb} {', '.join(map(words.name, units))}" for verb, units in sides.items() if units
         )
-        award = words.rung(handover.level)
+        award = words.award_name(handover.level)
         yield tr("Theo thứ hạng, {award}: {moves}.", award=award, moves=join_parts(*moves))
 
 
-def _matter(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
+def _matter_lines(words: AnswerFormatter, answer: DisputeTold) -> Iterator[str]:
     """Yield who disagrees about what, and the points at stake."""
     matter = answer.matter
     role = matter.role and code_name(matter.role, VIET_LEADS)
@@ -120,8 +124,9 @@ def _matter(words: AnswerWords, answer: DisputeTold) -> Iterator[str]:
             "{unit} có ý kiến khác; về: {kind}",
             unit=words.name(matter.raised_by), kind=code_name(matter.kind, names_of(Kind)),
         ),
-        matter.criterion and tr("tiêu chí {criterion}", criterion=line_named(matter.criterion)),
-        matter.level and words.rung(matter.level),
+        matter.criterion
+        and tr("tiêu chí {criterion}", criterion=criterion_code_text(matter.criterion)),
+        matter.level and words.award_name(matter.level),
         role and tr("làm {role} năm {season}", role=role, season=matter.for_season),
         matter.unit and tr("của {unit}", unit=words.name(matter.unit)),
         matter.instead and tr("đề nghị chọn {unit}", unit=words.name(matter.instead)),
@@ -151,12 +156,19 @@ def hearing_file_command(
     """Hồ sơ giải quyết ý kiến khác nhau, như khi báo cáo Hội đồng, và đối chiếu mã kiểm."""
     with reading_ledger() as ledger:
         answer = hearing_file(
-            ledger, season, dispute_code, round_, as_of=moment(as_of), valid_on=day(valid_on)
+            ledger,
+            season,
+            dispute_code,
+            round_,
+            as_of=parse_as_of(as_of),
+            valid_on=option_date(valid_on),
         )
-        AnswerWords.say(ledger, answer, _hearing_file_lines, season, json=json, whole=whole)
+        AnswerFormatter.print_answer(
+            ledger, answer, _hearing_file_lines, season, json=json, whole=whole
+        )
 
 
-def _hearing_file_lines(words: AnswerWords, answer: HearingFileTold) -> Iterator[str]:
+def _hearing_file_lines(words: AnswerFormatter, answer: HearingFileTold) -> Iterator[str]:
     """Yield whether the journal reproduces a hearing file, its contents, and its events."""
     yield tr(
         "Hồ sơ giải quyết ý kiến {dispute}, vòng {round}. {verdict}",
@@ -165,19 +177,20 @@ def _hearing_file_lines(words: AnswerWords, answer: HearingFileTold) -> Iterator
     if answer.sha256:
         yield f"SHA-256 {answer.sha256}"
     if answer.escalated:
-        yield from words.event(answer.escalated)
+        yield from words.event_lines(answer.escalated)
     yield ""
     if answer.file:
-        yield from _contents(answer.file)
-        yield from _procedure(words, answer.file.procedure) if answer.file.procedure else ()
+        yield from _contents_lines(answer.file)
+        if answer.file.procedure:
+            yield from _procedure_lines(words, answer.file.procedure)
     yield ""
     for event in answer.referred:
-        yield from words.event(event)
+        yield from words.event_lines(event)
     yield ""
-    yield from words.foot()
+    yield from words.footer_lines()
 
 
-def _contents(file: HearingFile) -> Iterator[str]:
+def _contents_lines(file: HearingFile) -> Iterator[str]:
     """Yield the points and the meetings that a hearing file holds."""
     if file.figure is not None or file.claimed is not None:
         yield tr(
@@ -192,7 +205,7 @@ def _contents(file: HearingFile) -> Iterator[str]:
         )  # fmt: skip
         for line in card.lines:
             figures = tr("tối đa {most}; {figures}", most=line.max, figures=figures_in_words(line))
-            yield f"    {line_named(line.criterion):<9} {figures}"
+            yield f"    {criterion_code_text(line.criterion):<9} {figures}"
     for session in file.sessions:
         attendance = tr(
             "biên bản không ghi ai dự" if session.is_attendance_assumed
@@ -204,7 +217,7 @@ def _contents(file: HearingFile) -> Iterator[str]:
         yield f"{meeting}: {attendance}"
 
 
-def _procedure(words: AnswerWords, procedure: ProcedureHeard) -> Iterator[str]:
+def _procedure_lines(words: AnswerFormatter, procedure: ProcedureHeard) -> Iterator[str]:
     """Yield each procedural finding in the file, in today's wording and then as it was sealed."""
     yield tr(
         "Phát hiện về trình tự, theo sổ đến vị trí {event}, ngày {day}: {count}",
@@ -212,15 +225,10 @@ def _procedure(words: AnswerWords, procedure: ProcedureHeard) -> Iterator[str]:
     )  # fmt: skip
     for finding in procedure.findings:
         title = tr(TITLES.get(finding.code) or kind_by_code(finding.code).name)
-        yield (
-            f"· {day_named(finding.arose_on)}  "
-            + join_parts(
-                join_parts(finding.unit and words.name(finding.unit), title, between=": "),
-                tr(
-                    "khắc phục ngày {day}" if finding.cured_on else "chưa khắc phục",
-                    day=finding.cured_on,
-                ),
-            )
-            + source_suffix(words.rules.cite(finding.clause), finding.positions)
+        subject = join_parts(finding.unit and words.name(finding.unit), title, between=": ")
+        cure = tr(
+            "khắc phục ngày {day}" if finding.cured_on else "chưa khắc phục", day=finding.cured_on
         )
+        source = source_suffix(words.rules.cite(finding.clause), finding.positions)
+        yield f"· {day_text(finding.arose_on)}  {join_parts(subject, cure)}{source}"
         yield "    " + tr("Nguyên văn đã chốt: {text}", text=finding.says)

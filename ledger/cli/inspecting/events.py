@@ -9,13 +9,13 @@ import typer
 from ledger.aggregates.meeting import MeetingKind
 from ledger.cli.console import say, tr
 from ledger.cli.inspecting.wording import (
-    AnswerWords,
+    AnswerFormatter,
+    cited_documents_text,
     code_name,
-    day_named,
-    documents_named,
+    criterion_code_text,
+    day_text,
     event_kind_name,
     join_parts,
-    line_named,
     points,
 )
 from ledger.cli.opening import (
@@ -25,8 +25,8 @@ from ledger.cli.opening import (
     Season,
     Unit,
     ValidOn,
-    day,
-    moment,
+    option_date,
+    parse_as_of,
     reading_ledger,
 )
 from ledger.cli.screen import All
@@ -44,8 +44,8 @@ from ledger.questions.inspecting.history import (
 )
 from ledger.questions.inspecting.proof import proof_words
 from ledger.questions.scoring.changes import (
-    by_author,
     describe_totals,
+    group_by_author,
     net_by_criterion,
     score_changes,
 )
@@ -66,17 +66,21 @@ def year_command(
 ) -> None:
     """Năm hoạt động của cụm, khối: đã thông qua, đăng ký, báo cáo, tổ chức những gì."""
     with reading_ledger() as ledger:
-        answer = year(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-        AnswerWords.say(ledger, answer, year_lines, season, json=json, whole=whole)
+        answer = year(
+            ledger, season, cluster, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
+        AnswerFormatter.print_answer(
+            ledger, answer, cluster_year_lines, season, json=json, whole=whole
+        )
 
 
-def year_lines(words: AnswerWords, answer: YearTold) -> Iterator[str]:
+def cluster_year_lines(words: AnswerFormatter, answer: YearTold) -> Iterator[str]:
     """Yield what a cluster adopted, registered and reported, then each of its meetings."""
     name = f"{answer.name} ({answer.cluster})"
     yield from (tr("{name}, năm {season}", name=name, season=answer.season), "")
     for subject in dict.fromkeys(LISTS.values()):
         for entry in getattr(answer, subject):
-            yield from words.event(entry)
+            yield from words.event_lines(entry)
     for meeting in answer.meetings:
         when = tr("họp ngày {day}" if meeting.held_on else "chưa họp", day=meeting.held_on)
         yield from (
@@ -84,8 +88,8 @@ def year_lines(words: AnswerWords, answer: YearTold) -> Iterator[str]:
             f"{meeting.meeting}: {code_name(meeting.kind, names_of(MeetingKind))}, {when}",
         )
         for entry in (*meeting.events, *meeting.outcomes):
-            yield from words.event(entry)
-    yield from ("", *words.foot())
+            yield from words.event_lines(entry)
+    yield from ("", *words.footer_lines())
 
 
 @app.command("history")
@@ -99,23 +103,25 @@ def history_command(
 ) -> None:
     """Toàn bộ lịch sử của một đơn vị, từng sự kiện bằng lời."""
     with reading_ledger() as ledger:
-        answer = history(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
-        AnswerWords.say(ledger, answer, history_lines, season, json=json, whole=whole)
+        answer = history(
+            ledger, season, unit, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
+        AnswerFormatter.print_answer(ledger, answer, history_lines, season, json=json, whole=whole)
 
 
-def history_lines(words: AnswerWords, answer: History) -> Iterator[str]:
+def history_lines(words: AnswerFormatter, answer: History) -> Iterator[str]:
     """Yield every event about a unit."""
     yield from (tr("{name}, năm {season}", name=words.name(answer.unit), season=answer.season), "")
     for entry in answer.entries:
         is_changed = entry.after is not None and entry.before not in {None, entry.after}
-        line = line_named(entry.criterion or TOTAL_LINE)
+        line = criterion_code_text(entry.criterion or TOTAL_LINE)
         figures = f"{line} {points(entry.before)} → {points(entry.after)}"
-        yield from words.event(entry, figures if is_changed else "")
+        yield from words.event_lines(entry, figures if is_changed else "")
         if entry.corrected:
             yield "    " + tr(
                 "Khi xét, tổng điểm bị ghi nhầm; đúng là {points}.", points=entry.corrected.points
             )
-    yield from ("", *words.foot())
+    yield from ("", *words.footer_lines())
 
 
 @app.command("changes")
@@ -129,22 +135,28 @@ def changes_command(
 ) -> None:
     """Mỗi cơ quan đã đổi điểm của đơn vị nào, khi nào và vì sao."""
     with reading_ledger() as ledger:
-        answer = score_changes(ledger, season, cluster, as_of=moment(as_of), valid_on=day(valid_on))
-        AnswerWords.say(ledger, answer, _changes_lines, season, json=json, whole=whole)
+        answer = score_changes(
+            ledger, season, cluster, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
+        AnswerFormatter.print_answer(ledger, answer, _changes_lines, season, json=json, whole=whole)
 
 
-def _changes_lines(words: AnswerWords, answer: EventList) -> Iterator[str]:
-    for author, entries in by_author(answer.events).items():
+def _changes_lines(words: AnswerFormatter, answer: EventList) -> Iterator[str]:
+    for author, entries in group_by_author(answer.events).items():
         yield f"{words.name(author)} ({author}): {in_chosen_language(describe_totals(entries))}"
         for entry in entries:
             moves = (
-                f"{line_named(change.criterion)} {points(change.before)} → {points(change.after)}"
+                f"{criterion_code_text(change.criterion)} "
+                f"{points(change.before)} → {points(change.after)}"
                 for change in entry.changes
             )
             figures = f"{join_parts(*map(words.name, entry.units))}: {join_parts(*moves)}"
-            yield from words.event(entry, figures)
+            yield from words.event_lines(entry, figures)
         yield ""
-    yield from (*in_chosen_language(net_by_criterion(answer.events)).splitlines(), *words.foot())
+    yield from (
+        *in_chosen_language(net_by_criterion(answer.events)).splitlines(),
+        *words.footer_lines(),
+    )
 
 
 @app.command("events")
@@ -159,7 +171,7 @@ def events_command(
     """Các sự kiện của toàn sổ cái, theo thứ tự."""
     with reading_ledger() as ledger:
         answer = events(ledger, after=after, limit=limit or 100)
-        AnswerWords.say(ledger, answer, _page_lines, None, json=json, whole=whole)
+        AnswerFormatter.print_answer(ledger, answer, _page_lines, None, json=json, whole=whole)
     if answer.next is not None and limit is None:
         hint = tr(
             "sổ có {count} sự kiện; xem tiếp bằng --after {next}",
@@ -168,20 +180,20 @@ def events_command(
         say(hint, err=True)
 
 
-def _page_lines(words: AnswerWords, answer: EventPage) -> Iterator[str]:
-    """Yield one line for each event; the whole answer has its source below it."""
-    stored_events = words.ledger.journal.chosen([entry.position for entry in answer.events])
+def _page_lines(words: AnswerFormatter, answer: EventPage) -> Iterator[str]:
+    """Yield one line for each event, and with `show_all` its source below it."""
+    stored_events = words.ledger.journal.events_at([entry.position for entry in answer.events])
     facts = {recorded.position: recorded.facts for recorded in stored_events}
     for entry in answer.events:
         details = join_parts(*words.facts(facts[entry.position]))
-        details = join_parts(details, documents_named(entry, besides=details))
+        details = join_parts(details, cited_documents_text(entry, besides=details))
         void = entry.voided_by and tr("[vô hiệu theo sự kiện số {event}]", event=entry.voided_by)
         description = join_parts(
             join_parts(event_kind_name(entry), details, between=": "), void, between=" "
         )
-        yield f"{entry.position:>7}  {day_named(entry.on)}  {entry.stream}  {description}"
-        if words.whole:
-            yield from (f"{'':9}{line}" for line in words.source(entry))
+        yield f"{entry.position:>7}  {day_text(entry.on)}  {entry.stream}  {description}"
+        if words.show_all:
+            yield from (f"{'':9}{line}" for line in words.source_lines(entry))
     yield from words.objections()
 
 
@@ -191,13 +203,15 @@ def event_command(
 ) -> None:
     """Một sự kiện với mọi dữ kiện của nó."""
     with reading_ledger() as ledger:
-        AnswerWords.say(ledger, event(ledger, position), _event_lines, None, json=json, whole=True)
+        AnswerFormatter.print_answer(
+            ledger, event(ledger, position), _event_lines, None, json=json, whole=True
+        )
 
 
-def _event_lines(words: AnswerWords, answer: EventWhole) -> Iterator[str]:
+def _event_lines(words: AnswerFormatter, answer: EventWhole) -> Iterator[str]:
     """Yield an event in words, then as it is stored, and how far it is proven."""
     view = answer.event
-    yield from (*words.event(view), "")
+    yield from (*words.event_lines(view), "")
     yield tr(
         "Chuỗi {stream}, phiên bản {version}, {topic}",
         stream=view.stream, version=view.version, topic=view.topic,

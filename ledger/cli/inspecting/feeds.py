@@ -1,4 +1,4 @@
-"""The command that prints the rows of a feed."""
+"""The `feed` command: print a flat table for reporting tools, or only its changed rows."""
 
 import sys
 from collections.abc import Iterable
@@ -13,17 +13,17 @@ from ledger.cli.console import (
     say_file,
     say_json,
 )
-from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, reading_ledger
+from ledger.cli.opening import AsOf, Json, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.exports.reporting.feed_requests import (
     FeedRequest,
-    decimals_of,
+    decimal_columns,
     read_page,
     read_whole,
     resume_after,
 )
 from ledger.kernel import durable
 from ledger.kernel.csv_cells import csv_lines
-from ledger.questions.reporting.feed_files import FeedFormat, text_of
+from ledger.questions.reporting.feed_files import FeedFormat, serialise_rows
 from ledger.questions.reporting.feeds import LIMIT_MAX, FeedRow
 
 app = typer.Typer()
@@ -62,14 +62,14 @@ def feed_command(  # noqa: PLR0913 — each is an option
 ) -> None:
     """Các dòng của một bảng đọc đã thay đổi sau một vị trí."""
     comma = decimal == "comma"
-    form = FeedFormat("text/csv", comma=comma) if csv or comma else None
+    form = FeedFormat("text/csv", has_decimal_comma=comma) if csv or comma else None
     if form and json:
         raise typer.BadParameter("không dùng cùng --csv, --decimal comma", param_hint="--json")
     if resume is None and resume_file and resume_file.exists():
         resume = content_of(resume_file).decode(errors="replace").strip()
     request = FeedRequest(
-        name, season, cluster, moment(as_of), day(valid_on), after or None, resume, cursor, limit,
-        live, unverified,
+        name, season, cluster, parse_as_of(as_of), option_date(valid_on), after or None, resume,
+        cursor, limit, live, unverified,
     )  # fmt: skip
     if resume_file and request.is_snapshot:
         raise typer.BadParameter("bảng này chỉ đọc được cả lượt", param_hint="--resume-file")
@@ -77,7 +77,7 @@ def feed_command(  # noqa: PLR0913 — each is an option
         if limit is None and cursor is None and not json:
             with read_whole(ledger, request) as snapshot:
                 _say_rows(request, snapshot.rows, form)
-            token = resume_after(ledger, request, snapshot.at.position)
+            token = resume_after(ledger, request, snapshot.as_of.position)
         else:
             page = read_page(ledger, request)
             token = page.resume
@@ -96,10 +96,12 @@ def feed_command(  # noqa: PLR0913 — each is an option
 def _say_rows(feed_request: FeedRequest, rows: Iterable[FeedRow], form: FeedFormat | None) -> None:
     """Print rows as a CSV, or else between tabs, with column names only for a terminal."""
     if form:
-        for part in text_of(form, feed_request.shape.columns, rows, decimals_of(feed_request.name)):
+        for part in serialise_rows(
+            form, feed_request.declaration.columns, rows, decimal_columns(feed_request.name)
+        ):
             say_file(part)
         return
     if sys.stdout.isatty():
-        say("\t".join(feed_request.shape.columns))
+        say("\t".join(feed_request.declaration.columns))
     for line in csv_lines((row.values() for row in rows), "\t", line_end=""):
         say(line)

@@ -7,7 +7,16 @@ import typer
 
 from ledger.cli.console import content_of, end_with_json, exit_on_faults, say, tr
 from ledger.cli.language import is_english
-from ledger.cli.opening import AsOf, Cluster, Json, Season, ValidOn, day, moment, reading_ledger
+from ledger.cli.opening import (
+    AsOf,
+    Cluster,
+    Json,
+    Season,
+    ValidOn,
+    option_date,
+    parse_as_of,
+    reading_ledger,
+)
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.scoring.comparison import comparison
@@ -39,8 +48,8 @@ def compare_criteria_command(  # noqa: PLR0913, PLR0917 — each is an option
             earlier,
             later,
             from_season=from_season,
-            as_of=moment(as_of),
-            valid_on=day(valid_on),
+            as_of=parse_as_of(as_of),
+            valid_on=option_date(valid_on),
         )
     end_with_json(answer, wanted=json)
     versions = (
@@ -72,7 +81,7 @@ def clause_command(
     if answer.source:
         say(tr("bản dựng của sổ cái, không phải văn bản; nguồn: {source}", source=answer.source))
     pointer = " (the Vietnamese original; docs/rules.md explains the rules in English)"
-    say(answer.id + pointer * (is_english() and under in SHIPPED))
+    say(answer.id + (pointer if is_english() and under in SHIPPED else ""))
     say(f"{answer.label} {answer.text}".strip())
 
 

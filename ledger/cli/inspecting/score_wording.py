@@ -2,6 +2,8 @@
 
 A "verdict" says whether a unit is eligible for one award. Its "headline" is the summary code,
 such as EXCLUDED, and its "grounds" are the reasons. A "case" is all verdicts on one unit.
+`tr` translates a Vietnamese template into the user's language. `join_parts` skips falsy parts, so
+`condition and text` is an optional part.
 """
 
 from collections.abc import Iterable, Iterator
@@ -10,7 +12,7 @@ from decimal import Decimal
 from ledger.aggregates.award.procedure import FILE_STATES
 from ledger.cli.console import tr
 from ledger.cli.inspecting.wording import (
-    AnswerWords,
+    AnswerFormatter,
     code_name,
     join_parts,
     signed_points,
@@ -22,7 +24,7 @@ from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
 from ledger.questions.answer import reason_of
 from ledger.questions.awarding.award_faults import FAULT_TITLES
-from ledger.questions.awarding.award_register import (
+from ledger.questions.awarding.award_views import (
     AWARD_STATUSES,
     LAPSED,
     MENDED,
@@ -46,7 +48,7 @@ from ledger.rulebook.regulation import PartyLevel
 from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import TOTAL_LINE
 
-BARS = {"EXCLUDED", "DEFERRED", "DOWNGRADED"}
+BARRING_HEADLINES = {"EXCLUDED", "DEFERRED", "DOWNGRADED"}
 """The headlines that bar or lower a unit's award regardless of its rank."""
 _NOT_BARRED = {"ELIGIBLE", "NOT_ELIGIBLE", "DOWNGRADED"}
 _FAULTS = {
@@ -64,7 +66,7 @@ _FAULTS = {
 """Fuller descriptions for the rule violations whose usual titles are too short."""
 
 
-def total_line(words: AnswerWords, season: str, unit: str, total: str) -> str:
+def total_line(words: AnswerFormatter, season: str, unit: str, total: str) -> str:
     """Return the heading of an answer about a unit; `total` is empty if it has none."""
     return tr(
         "{unit}, năm {season}: {total}",
@@ -77,14 +79,14 @@ def provisional_mark(*, is_provisional: bool) -> str:
     return tr(" (tạm tính)") if is_provisional else ""
 
 
-def stated_figure(group: str) -> str:
+def stated_figure_label(group: str) -> str:
     """Return the name of a figure that a document states for a whole group, or for the total."""
     if group == TOTAL_LINE:
         return tr("tổng điểm (chưa chia theo tiêu chí)")
     return tr("mục {group} (chưa chia theo tiêu chí)", group=group)
 
 
-def open_review(words: AnswerWords, card: Explanation) -> Iterator[str]:
+def open_review_lines(words: AnswerFormatter, card: Explanation) -> Iterator[str]:
     """Yield a line if a scorecard is under review or lacks points."""
     self_score, lacking = card.totals.own, len(card.lacking)
     if card.stage == "REVIEW" or lacking:
@@ -95,7 +97,7 @@ def open_review(words: AnswerWords, card: Explanation) -> Iterator[str]:
         )
 
 
-def scale_lines(words: AnswerWords, card: Explanation | ScorecardTold) -> Iterator[str]:
+def scale_lines(words: AnswerFormatter, card: Explanation | ScorecardTold) -> Iterator[str]:
     """Yield how a total comes from a card's points, unless it is their plain sum."""
     if card.reach:
         yield tr("Tổng điểm quy đổi từ {reach} điểm áp dụng cho đơn vị.", reach=card.reach)
@@ -118,7 +120,7 @@ def scale_lines(words: AnswerWords, card: Explanation | ScorecardTold) -> Iterat
         yield tr("Tổng điểm bị giới hạn theo thang điểm{clause}.", clause=clause)
 
 
-def due_lines(card: Explanation | ScorecardTold) -> Iterator[str]:
+def pending_recomputation_lines(card: Explanation | ScorecardTold) -> Iterator[str]:
     """Yield the recomputed points of each criterion that awaits the council's decision."""
     for line in card.lines:
         if line.due is not None:
@@ -129,7 +131,7 @@ def due_lines(card: Explanation | ScorecardTold) -> Iterator[str]:
             )
 
 
-def criterion_named(code: str, name: str | None) -> str:
+def criterion_label(code: str, name: str | None) -> str:
     """Return a criterion's code and name; the ledger's own lines have only a name."""
     if code == TOTAL_LINE:
         return tr("Tổng điểm (bảng không ghi từng tiêu chí)")
@@ -138,38 +140,38 @@ def criterion_named(code: str, name: str | None) -> str:
     )
 
 
-def grade_text(words: AnswerWords, grade: GradeOfUnit) -> str:
+def grade_text(words: AnswerFormatter, grade: GradeOfUnit) -> str:
     """Return a grade, whether it is decided, and what the rules give if that is another."""
     return join_parts(
-        words.rung(grade.grade),
+        words.award_name(grade.grade),
         tr(
             "đã quyết định ở sự kiện {event}" if grade.decided else "chưa được quyết định",
             event=grade.decided,
         ),
         grade.grade != grade.by_rules
-        and tr("theo quy định là {grade}", grade=words.rung(grade.by_rules)),
+        and tr("theo quy định là {grade}", grade=words.award_name(grade.by_rules)),
         grade.pending and tr("còn chờ thông tin"),
         between=", ",
     )
 
 
-def grade_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
+def grade_lines(words: AnswerFormatter, case: Eligibility) -> Iterator[str]:
     """Yield a unit's grade, and why it is no higher."""
     if case.grade:
         yield tr("Xếp loại: {grade}", grade=grade_text(words, case.grade))
         yield from ground_lines(words, case.grade_findings)
 
 
-def headline_named(words: AnswerWords, headline: str) -> str:
+def headline_label(words: AnswerFormatter, headline: str) -> str:
     """Return a verdict's headline; an office's own regulation may lower by several levels."""
     return code_name(headline, HEADLINES if words.rules.is_shipped else ANY_HEADLINES)
 
 
 def verdict_line(
-    words: AnswerWords, verdict: VerdictTold, lowering: Lowered | None = None, *, settled: bool
+    words: AnswerFormatter, verdict: VerdictTold, lowering: Lowered | None = None, *, settled: bool
 ) -> str:
     """Return the verdict on one award; `settled`: the points count as final."""
-    headline = headline_named(words, verdict.headline)
+    headline = headline_label(words, verdict.headline)
     unmet = code_name("NOT_ELIGIBLE", HEADLINES)
     if fits_lowered(verdict, lowering):
         headline = tr("được xét mức này, không hạ thêm")
@@ -178,14 +180,14 @@ def verdict_line(
     elif verdict.headline == "DOWNGRADED" and any(f.effect == "UNMET" for f in verdict.findings):
         headline = tr("{unmet}, và {lowered}", unmet=unmet, lowered=headline)
     if verdict.award not in {None, verdict.requested} and not fits_lowered(verdict, lowering):
-        headline += tr("; cao nhất là {award}", award=words.rung(verdict.award))
+        headline += tr("; cao nhất là {award}", award=words.award_name(verdict.award))
     if verdict.provisional and not settled:
         headline += tr(" (tạm tính: điểm chưa chốt)")
-    return f"{words.rung(verdict.requested)}: {headline}"
+    return f"{words.award_name(verdict.requested)}: {headline}"
 
 
 def ground_lines(
-    words: AnswerWords,
+    words: AnswerFormatter,
     findings: Iterable[EligibilityFinding],
     award: str = "",
     missed_threshold: Decimal | None = None,
@@ -194,12 +196,15 @@ def ground_lines(
 
     `missed_threshold` is the award's threshold, if the unit's points are below it.
     """
-    least = (rule := words.rules.award(award)) and rule.party_least
+    rule = words.rules.award(award)
+    min_party_level = rule.party_least if rule else None
     for finding in findings:
         effect = code_name(finding.effect, effects_under(words.rules))
         english = "shortcoming" if finding.ground == "LIMITATION" else code_name(finding.ground)
-        if least and finding.ground == "PARTY_RATING" and finding.effect in {"UNMET", "EXCLUDES"}:
-            english += f" (this award needs at least «{code_name(least, names_of(PartyLevel))}»)"
+        fails_rating = finding.ground == "PARTY_RATING" and finding.effect in {"UNMET", "EXCLUDES"}
+        if min_party_level and fails_rating:
+            level_name = code_name(min_party_level, names_of(PartyLevel))
+            english += f" (this award needs at least «{level_name}»)"
         # The rules describe a ground in the regulation's own words, which have no English.
         ground = in_chosen_language(both(finding.says, english))
         ground += f": {effect}"
@@ -217,11 +222,16 @@ def ground_lines(
         )
 
 
-def discretion_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
-    """Yield the awards that have no points threshold, unless the unit is barred or undecided."""
+def discretion_lines(words: AnswerFormatter, case: Eligibility) -> Iterator[str]:
+    """Yield the awards without a points threshold, for which a unit may still be considered.
+
+    Yields nothing under an office's own regulation, or if the unit is barred or undecided.
+    """
     if words.rules.is_shipped and case.verdicts[-1].headline in _NOT_BARRED:
         for award in (award for award in words.rules.awards if award.at_discretion):
-            yield tr("{award}: không có mốc điểm, nên vẫn có thể xét", award=words.rung(award.code))
+            yield tr(
+                "{award}: không có mốc điểm, nên vẫn có thể xét", award=words.award_name(award.code)
+            )
 
 
 def conflict_line(conflict: GroundConflict) -> str:
@@ -248,16 +258,15 @@ def fault_name(code: str) -> str:
     return code_name(code, FAULT_TITLES | _FAULTS)
 
 
-def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
+def award_lines(words: AnswerFormatter, award: AwardTold) -> Iterator[str]:
     """Yield an award's status and points, then its faults and remarks."""
-    status, now = award_status(award), award.verdict_now
+    status = award_status(award)
     if award.dropped:
         status += tr(", vì {ending}", ending=award.dropped)
-        status += (
-            f" ({headline_named(words, now.headline)})" if now and now.headline in BARS else ""
-        )
+        if award.verdict_now and award.verdict_now.headline in BARRING_HEADLINES:
+            status += f" ({headline_label(words, award.verdict_now.headline)})"
     yield join_parts(
-        f"{words.rung(award.level)}: {status}",
+        f"{words.award_name(award.level)}: {status}",
         tr("không có tổng điểm") if award.points is None else words.total(award.points, None),
         award.points_moved
         and tr(
@@ -276,15 +285,13 @@ def award_lines(words: AnswerWords, award: AwardTold) -> Iterator[str]:
     )
     if award.status in {"REFUSED", "DEFERRED"} and award.decision and award.status_at:
         reason = reason_of(words.ledger.journal.at(award.status_at).facts)
-        yield (
-            "    "
-            f"{join_parts(award.decision.printed, reason)}{source_suffix(None, [award.status_at])}"
-        )
+        source = source_suffix(None, [award.status_at])
+        yield f"    {join_parts(award.decision.printed, reason)}{source}"
     for fault in award.faults:
         source = source_suffix(fault.clause, fault.positions, words.rules)
         yield "    " + tr("Chưa đúng quy định: {fault}", fault=fault_name(fault.code) + source)
-    if award.unrecorded:
-        steps = join_parts(*map(fault_name, award.unrecorded))
+    if award.unrecorded_steps:
+        steps = join_parts(*map(fault_name, award.unrecorded_steps))
         yield "    " + tr("Có thể chỉ là chưa ghi: {steps}", steps=steps)
     for remark in award.remarks:
         yield "    " + tr("Lưu ý: {remark}", remark=remark)

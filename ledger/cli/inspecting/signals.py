@@ -10,10 +10,10 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import end_with_json, tr
-from ledger.cli.inspecting.wording import AnswerWords, code_name, join_parts, source_suffix
-from ledger.cli.opening import AsOf, Json, Season, ValidOn, day, moment, reading_ledger
+from ledger.cli.inspecting.wording import AnswerFormatter, code_name, join_parts, source_suffix
+from ledger.cli.opening import AsOf, Json, Season, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.screen import All, ShortAnswer
-from ledger.inspection.scrutiny.matters import SeasonMatter, matters_said, season_matters
+from ledger.inspection.scrutiny.matters import SeasonMatter, matters_heading, season_matters
 from ledger.inspection.signals.query import SignalsView, signals
 from ledger.inspection.signals.view import STRENGTHS, SignalView
 from ledger.kernel.chosen_language import in_chosen_language
@@ -31,28 +31,28 @@ def signals_command(
     whole: All = False,
 ) -> None:
     """Những dấu hiệu nên kiểm tra trong năm, quan trọng nhất xếp trước."""
-    point = moment(as_of)
-    on = day(valid_on)
+    point = parse_as_of(as_of)
+    on = option_date(valid_on)
     with reading_ledger() as ledger:
         answer = signals(ledger, season, as_of=point, valid_on=on, cluster=cluster)
         end_with_json(answer, wanted=json)
         matters = season_matters(ledger, season, point, on).listed(cluster)
-        _layout(AnswerWords(ledger, answer, season), answer, matters, whole=whole).print(
-            whole=whole
-        )
+        layout = _layout(AnswerFormatter(ledger, answer, season), answer, matters, whole=whole)
+        layout.print(whole=whole)
 
 
 def _layout(
-    words: AnswerWords, answer: SignalsView, matters: list[SeasonMatter], *, whole: bool
+    words: AnswerFormatter, answer: SignalsView, matters: list[SeasonMatter], *, whole: bool
 ) -> ShortAnswer:
     """Return the list of matters; with `whole`, also every signal and its innocent explanation."""
     rows = [
         f"{rank}. " + "\n   ".join(_matter_lines(words, matter, show_all=whole))
         for rank, matter in enumerate(matters, start=1)
     ]
-    keys = {signal.key for matter in matters for signal in matter.of("signal")}
+    keys = {signal.key for matter in matters for signal in matter.results_from("signal")}
     if whole and (others := [signal for signal in answer.signals if signal.key not in keys]):
-        rows.append("\n" * bool(rows) + tr("Dấu hiệu khác: {count}", count=len(others)))
+        heading = tr("Dấu hiệu khác: {count}", count=len(others))
+        rows.append(f"\n{heading}" if rows else heading)
         rows += ("\n".join(_signal_lines(words, signal)) for signal in others)
     scope = join_parts(
         answer.cluster and words.name(answer.cluster),
@@ -69,38 +69,44 @@ def _layout(
         if matters
         else "Sổ chỉ xét được những gì đã ghi."
     )
-    head = [matters_said(len(matters)), scope, words.regulation()]
-    foot = [caveat, *words.foot()]
+    head = [matters_heading(len(matters)), scope, words.regulation_line()]
+    foot = [caveat, *words.footer_lines()]
     return ShortAnswer(head, rows, foot, noun=tr("việc cần xem"), abridged=bool(answer.signals))
 
 
-def _matter_lines(words: AnswerWords, matter: SeasonMatter, *, show_all: bool) -> Iterator[str]:
+def _matter_lines(words: AnswerFormatter, matter: SeasonMatter, *, show_all: bool) -> Iterator[str]:
     lead = matter.lead
     positions = [lead.item.position] if lead.source == "cancellation" else lead.item.positions
     says = words.sentence(matter.says, matter.cluster)
-    yield f"{in_chosen_language(lead.title)}: {says}{_where(lead.units, positions)}"
+    yield f"{in_chosen_language(lead.title)}: {says}{_reference_suffix(lead.units, positions)}"
     if effect := matter.effect_line(words.names):
         yield words.sentence(effect, matter.cluster)
-    if show_all and lead.source == "signal":
+    if not show_all:
+        return
+    if lead.source == "signal":
         yield from _assessment(words, lead.item, with_stake=not lead.item.table)
-    for signal in matter.of("signal") if show_all else ():
+    for signal in matter.results_from("signal"):
         if signal is not lead.item:
             yield from _signal_lines(words, signal)
 
 
-def _signal_lines(words: AnswerWords, signal: SignalView) -> Iterator[str]:
+def _signal_lines(words: AnswerFormatter, signal: SignalView) -> Iterator[str]:
     says = words.sentence(signal.says, signal.cluster)
-    yield f"· {in_chosen_language(signal.title)}: {says}{_where(signal.units, signal.positions)}"
+    yield (
+        f"· {in_chosen_language(signal.title)}: {says}"
+        f"{_reference_suffix(signal.units, signal.positions)}"
+    )
     yield from (f"  {line}" for line in _assessment(words, signal))
 
 
-def _where(units: Sequence[str], positions: Sequence[int]) -> str:
+def _reference_suffix(units: Sequence[str], positions: Sequence[int]) -> str:
     """Return a suffix with unit codes and event positions, to use in follow-up commands."""
-    return f" [{', '.join(units)}]" * bool(units) + source_suffix(None, positions)
+    codes = f" [{', '.join(units)}]" if units else ""
+    return codes + source_suffix(None, positions)
 
 
 def _assessment(
-    words: AnswerWords, signal: SignalView, *, with_stake: bool = True
+    words: AnswerFormatter, signal: SignalView, *, with_stake: bool = True
 ) -> Iterator[str]:
     """Yield what a signal puts at stake, its strength, and a possible innocent explanation."""
     if with_stake and signal.at_stake:

@@ -14,33 +14,42 @@ import typer
 
 from ledger.cli.console import end_with_json, tr
 from ledger.cli.inspecting.score_wording import (
-    BARS,
+    BARRING_HEADLINES,
     conflict_line,
     discretion_lines,
-    due_lines,
     grade_lines,
     grade_text,
     ground_lines,
-    headline_named,
-    open_review,
+    headline_label,
+    open_review_lines,
+    pending_recomputation_lines,
     provisional_mark,
     scale_lines,
-    stated_figure,
+    stated_figure_label,
     tie_text,
     total_line,
     verdict_line,
 )
 from ledger.cli.inspecting.wording import (
-    AnswerWords,
+    AnswerFormatter,
     code_name,
-    document_named,
+    criterion_code_text,
+    document_text,
     join_parts,
-    line_named,
-    party_rating_said,
+    party_rating_line,
     signed_points,
     source_suffix,
 )
-from ledger.cli.opening import AsOf, Json, Season, Unit, ValidOn, day, moment, reading_ledger
+from ledger.cli.opening import (
+    AsOf,
+    Json,
+    Season,
+    Unit,
+    ValidOn,
+    option_date,
+    parse_as_of,
+    reading_ledger,
+)
 from ledger.cli.screen import All, say_lines
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.refusals import Unknown
@@ -54,7 +63,7 @@ from ledger.questions.awarding.eligibility import (
     eligibility,
     is_unverified,
 )
-from ledger.questions.awarding.party_basis import PartyBases
+from ledger.questions.awarding.party_basis import MissingRatingExplainer
 from ledger.questions.awarding.place_views import PlacesOfAward
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.reprimands import unapplied_reprimands
@@ -71,12 +80,14 @@ def scorecard_command(
 ) -> None:
     """Phiếu chấm điểm của một đơn vị, theo từng lớp điểm."""
     with reading_ledger() as ledger:
-        answer = scorecard(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        answer = scorecard(
+            ledger, season, unit, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
         end_with_json(answer, wanted=json)
-        say_lines(_scorecard_lines(AnswerWords(ledger, answer, season), answer))
+        say_lines(_scorecard_lines(AnswerFormatter(ledger, answer, season), answer))
 
 
-def _scorecard_lines(words: AnswerWords, card: ScorecardTold) -> Iterator[str]:
+def _scorecard_lines(words: AnswerFormatter, card: ScorecardTold) -> Iterator[str]:
     """Yield a card's criteria and totals, in the layers that its regulation has."""
     rules, scoring = words.rules, words.rules.scoring
     yield total_line(words, card.season, card.unit, code_name(card.stage, stages_under(rules)))
@@ -87,18 +98,23 @@ def _scorecard_lines(words: AnswerWords, card: ScorecardTold) -> Iterator[str]:
         "COUNCIL": tr("Hội đồng" if rules.is_shipped else "Điểm sau cùng"),
     }
     is_reviewed = any(line.review not in {None, line.own} for line in card.lines)
-    widths = {n: max(len(titles[n]) + 2, 10) for n in layers_under(scoring, has_review=is_reviewed)}
+    widths = {
+        layer: max(len(titles[layer]) + 2, 10)
+        for layer in layers_under(scoring, has_review=is_reviewed)
+    }
 
     def row(label: str, layers: LayerPoints) -> str:
-        figures = (f"{_cell(getattr(layers, LAYER_FIELDS[n])):>{widths[n]}}" for n in widths)
+        figures = (
+            f"{_cell(getattr(layers, LAYER_FIELDS[layer])):>{widths[layer]}}" for layer in widths
+        )
         return f"{label:<22}{''.join(figures)}"
 
     heading = tr("Tiêu chí").ljust(12) + tr("Tối đa").rjust(10)
     yield heading + "".join(titles[layer].rjust(width) for layer, width in widths.items())
     for line in card.lines:
-        label = f"{line_named(line.criterion):<12}{_cell(line.max):>10}"
+        label = f"{criterion_code_text(line.criterion):<12}{_cell(line.max):>10}"
         if line.rest_of:
-            yield f"{row('', line)}  {stated_figure(line.rest_of)}"
+            yield f"{row('', line)}  {stated_figure_label(line.rest_of)}"
         else:
             yield f"{label}  {line.name}" if line.heading else row(label, line)
     yield row(tr("Tổng"), card.totals)
@@ -109,7 +125,7 @@ def _scorecard_lines(words: AnswerWords, card: ScorecardTold) -> Iterator[str]:
     yield from scale_lines(words, card)
     if card.lacking:
         yield tr("Còn thiếu điểm: {criteria}", criteria=card.lacking)
-    yield from (*due_lines(card), "", *words.foot())
+    yield from (*pending_recomputation_lines(card), "", *words.footer_lines())
 
 
 def _cell(figure: Decimal | None) -> str:
@@ -129,26 +145,26 @@ def standings_command(
     if json and not cluster:
         raise typer.BadParameter(tr("--json cần mã cụm, khối"))
     with reading_ledger() as ledger:
-        for answer in rankings(ledger, season, cluster, moment(as_of), day(valid_on)):
+        for answer in rankings(ledger, season, cluster, parse_as_of(as_of), option_date(valid_on)):
             end_with_json(answer, wanted=json)
-            lines = _standings_lines(AnswerWords(ledger, answer, season, whole=whole), answer)
+            lines = _standings_lines(AnswerFormatter(ledger, answer, season, whole=whole), answer)
             say_lines(lines if cluster else [*lines, ""])
 
 
-def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
-    ledger, season, position, on = (
-        words.ledger,
-        answer.season,
-        words.cut.position,
-        words.cut.valid_on,
-    )
+def _standings_lines(words: AnswerFormatter, answer: Standings) -> Iterator[str]:
+    ledger, season = words.ledger, answer.season
+    position, on = words.cut.position, words.cut.valid_on
     yield tr("{name} ({code}), năm {season}", name=answer.name, code=answer.cluster, season=season)
-    yield from (words.regulation(), "")
+    yield from (words.regulation_line(), "")
     awards = award_register(ledger, season, as_of=position, valid_on=on).awards
     flagged_awards = [(award.unit, award.level) for award in awards if award.review_flagged]
     ranked_rows = {row.unit: row for row in answer.rows if row.rank}
     cases = eligibilities_at(ledger, season, [*ranked_rows], position, valid_on=on)
-    bars = {case.unit: _bar(words, case) or _open_to(words, case, ranked_rows) for case in cases}
+    bars = {
+        case.unit: _restriction_text(words, case)
+        or _highest_eligible_text(words, case, ranked_rows)
+        for case in cases
+    }
     yield from ranking_lines(words, answer.rows, answer.places, bars, flagged_awards)
     if answer.scale:
         yield tr(
@@ -156,20 +172,25 @@ def _standings_lines(words: AnswerWords, answer: Standings) -> Iterator[str]:
             else "Xếp hạng theo tổng trước khi giới hạn{clause}.",
             clause=source_suffix(answer.scale.clause, rules=words.rules),
         )  # fmt: skip
-    for row, case in ((ranked_rows[case.unit], case) for case in cases if words.whole):
-        yield f"{row.name}: " + join_parts(
-            row.own is not None and row.figure is not None and tr(
-                "{change} so với điểm ban đầu {points}",
-                change=signed_points(row.figure - row.own), points=row.own,
-            ),
-            (case.party_rating or case.party_basis) and party_rating_said(case.party_rating),
-        )  # fmt: skip
-    yield from () if words.whole else [tr("Điểm ban đầu và xếp loại đảng: thêm --all.")]
-    yield from words.foot()
+    if words.show_all:
+        yield from (_details_line(ranked_rows[case.unit], case) for case in cases)
+    else:
+        yield tr("Điểm ban đầu và xếp loại đảng: thêm --all.")
+    yield from words.footer_lines()
+
+
+def _details_line(row: Standing, case: Eligibility) -> str:
+    """Return how far a unit's points are from its first score, and its party rating."""
+    change = ""
+    if row.own is not None and row.figure is not None:
+        difference = signed_points(row.figure - row.own)
+        change = tr("{change} so với điểm ban đầu {points}", change=difference, points=row.own)
+    rating = party_rating_line(case.party_rating) if case.party_rating or case.party_basis else ""
+    return f"{row.name}: {join_parts(change, rating)}"
 
 
 def ranking_lines(
-    words: AnswerWords,
+    words: AnswerFormatter,
     rows: Sequence[Standing],
     places: Sequence[PlacesOfAward],
     bars: Mapping[str, str] | None = None,
@@ -177,14 +198,14 @@ def ranking_lines(
 ) -> Iterator[str]:
     """Yield a cluster's units by rank, then to whom the rules give each award.
 
-    `bars` says by unit what keeps it from awards. `flagged_awards` has the unit and level of each
-    award that is flagged for review.
+    `bars` has a note per unit: its restriction, or the highest award it qualifies for.
+    `flagged_awards` has the unit and level of each award that is flagged for review.
     """
     for row in rows:
-        award_names = [
-            words.rung(level) + tr(" (cần xem xét lại)") * ((row.unit, level) in flagged_awards)
-            for level in row.granted
-        ]
+        award_names = []
+        for level in row.granted:
+            flag = tr(" (cần xem xét lại)") if (row.unit, level) in flagged_awards else ""
+            award_names.append(words.award_name(level) + flag)
         yield f"{row.rank or '–':>4}  " + join_parts(
             f"{row.name} ({row.unit}): {words.total(row.figure, row.layer)}",
             row.uncut is not None and tr("trước khi giới hạn {points}", points=row.uncut),
@@ -203,7 +224,7 @@ def ranking_lines(
         nobody = tr("chưa có đơn vị nào" if is_open or award.tie == "OPEN" else "không đơn vị nào")
         number = "" if award.number is None else tr(", số suất: {count}", count=award.number)
         yield join_parts(
-            words.rung(award.level) + number,
+            words.award_name(award.level) + number,
             tr("theo quy định: {units}", units=award.inside or nobody)
             + provisional_mark(is_provisional=is_open),
             award.unasked and tr("số suất không có đơn vị được xét: {count}", count=award.unasked),
@@ -211,25 +232,32 @@ def ranking_lines(
         )
 
 
-def _bar(words: AnswerWords, case: Eligibility) -> str:
-    """Describe a unit's exclusion, deferral or lowered award; "" if none of these applies."""
+def _restriction_text(words: AnswerFormatter, case: Eligibility) -> str:
+    """Describe a unit's lowered award, or the one bar that its verdicts share; else "".
+
+    A bar is an exclusion, deferral or downgrade. NOT_ELIGIBLE verdicts are ignored.
+    """
     if case.lowered:
         return _lowering(words, case.lowered)
     headlines = {verdict.headline for verdict in case.verdicts} - {"NOT_ELIGIBLE"}
-    return (
-        headline_named(words, headlines.pop()) if len(headlines) == 1 and headlines < BARS else ""
-    )
+    has_one_bar = len(headlines) == 1 and headlines < BARRING_HEADLINES
+    return headline_label(words, headlines.pop()) if has_one_bar else ""
 
 
-def _open_to(words: AnswerWords, case: Eligibility, rows: Mapping[str, Standing]) -> str:
+def _highest_eligible_text(
+    words: AnswerFormatter, case: Eligibility, rows: Mapping[str, Standing]
+) -> str:
     """Return the highest award whose conditions a unit meets, unless it was granted one."""
-    met = words.rules.in_order(v.award for v in case.verdicts if v.requested_met and v.award)
-    is_wanting = met and not rows[case.unit].granted
-    return tr("đủ điều kiện đến: {award}", award=words.rung(met[0])) if is_wanting else ""
+    awards = words.rules.in_order(
+        verdict.award for verdict in case.verdicts if verdict.requested_met and verdict.award
+    )
+    if not awards or rows[case.unit].granted:
+        return ""
+    return tr("đủ điều kiện đến: {award}", award=words.award_name(awards[0]))
 
 
-def _lowering(words: AnswerWords, lowering: Lowered) -> str:
-    nomination, award = words.rung(lowering.nominated), words.rung(lowering.award)
+def _lowering(words: AnswerFormatter, lowering: Lowered) -> str:
+    nomination, award = words.award_name(lowering.nominated), words.award_name(lowering.award)
     return tr("được suy tôn {nominated}, hạ còn {award}", nominated=nomination, award=award)
 
 
@@ -239,13 +267,15 @@ def eligibility_command(
 ) -> None:
     """Đơn vị có thể được đề nghị khen thưởng gì, vì những căn cứ nào."""
     with reading_ledger() as ledger:
-        answer = eligibility(ledger, season, unit, as_of=moment(as_of), valid_on=day(valid_on))
+        answer = eligibility(
+            ledger, season, unit, as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+        )
         end_with_json(answer, wanted=json)
-        words = AnswerWords(ledger, answer, season)
-        say_lines([*_eligibility_lines(words, answer), *words.foot()])
+        words = AnswerFormatter(ledger, answer, season)
+        say_lines([*_eligibility_lines(words, answer), *words.footer_lines()])
 
 
-def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
+def _eligibility_lines(words: AnswerFormatter, case: Eligibility) -> Iterator[str]:
     """Yield what the verdicts on a unit rest on, then the verdicts."""
     ledger, season, unit = words.ledger, case.season, case.unit
     position, on = words.cut.position, words.cut.valid_on
@@ -253,7 +283,7 @@ def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     yield total_line(words, season, unit, total)
     if case.points is None or case.lacking or case.layer == "REVIEW":
         with suppress(Unknown):  # it has no scorecard
-            yield from open_review(
+            yield from open_review_lines(
                 words, explanation(ledger, season, unit, as_of=position, valid_on=on)
             )
     if case.left_on:
@@ -262,16 +292,16 @@ def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     if is_final := is_unverified(ledger, case):
         yield tr("Điểm này chưa ghi nhận thẩm định.")
     if words.rules.party_levels:
-        yield party_rating_said(case.party_rating)
+        yield party_rating_line(case.party_rating)
     if case.party_basis:
         yield "    " + in_chosen_language(
-            PartyBases(ledger, season, words.cut).of(unit, words.rules)
+            MissingRatingExplainer(ledger, season, words.cut).explain(unit, words.rules)
         )
     for paper in unapplied_reprimands(ledger, season, unit, as_of=position, valid_on=on):
         yield tr(
-            "Văn bản phê bình chưa tính vào điểm: {paper}", paper=document_named(paper.document)
+            "Văn bản phê bình chưa tính vào điểm: {paper}", paper=document_text(paper.document)
         )
-    yield from (words.regulation(), "", *grade_lines(words, case))
+    yield from (words.regulation_line(), "", *grade_lines(words, case))
     yield from _verdict_lines(words, case, is_final=is_final)
     for referral in case.referred:
         yield tr(
@@ -281,19 +311,17 @@ def _eligibility_lines(words: AnswerWords, case: Eligibility) -> Iterator[str]:
     yield from (*map(conflict_line, case.conflicts), "")
 
 
-def _verdict_lines(words: AnswerWords, case: Eligibility, *, is_final: bool) -> Iterator[str]:
+def _verdict_lines(words: AnswerFormatter, case: Eligibility, *, is_final: bool) -> Iterator[str]:
     if words.rules.awards and (place := case.place):
-        yield (
-            tr(
-                "Đứng thứ {rank}, được xét: {awards}"
-                if place.rank
-                else "Theo thứ hạng, được xét: {awards}",
-                rank=place.rank,
-                awards=[*map(words.rung, place.awards)] or tr("không có khen thưởng"),
-            )
-            + tr(", còn chờ phân định") * place.tied
-            + provisional_mark(is_provisional=place.provisional)
+        outcome = tr(
+            "Đứng thứ {rank}, được xét: {awards}"
+            if place.rank
+            else "Theo thứ hạng, được xét: {awards}",
+            rank=place.rank,
+            awards=[*map(words.award_name, place.awards)] or tr("không có khen thưởng"),
         )
+        tie = tr(", còn chờ phân định") if place.tied else ""
+        yield outcome + tie + provisional_mark(is_provisional=place.provisional)
     if case.lowered:
         yield tr(
             "Đơn vị {lowering}.",
@@ -326,7 +354,7 @@ def _verdict_lines(words: AnswerWords, case: Eligibility, *, is_final: bool) -> 
 
 
 def _missed_threshold(
-    words: AnswerWords, case: Eligibility, verdict: VerdictTold
+    words: AnswerFormatter, case: Eligibility, verdict: VerdictTold
 ) -> Decimal | None:
     """Return the award's points threshold if the unit is below it, else None.
 
@@ -335,5 +363,6 @@ def _missed_threshold(
     rule = words.rules.award(verdict.requested)
     if not rule or rule.threshold_percent or case.out_of not in {None, words.rules.scale.total}:
         return None
-    mark = rule.threshold
-    return mark if mark is not None and case.points is not None and case.points < mark else None
+    if rule.threshold is None or case.points is None:
+        return None
+    return rule.threshold if case.points < rule.threshold else None

@@ -12,16 +12,16 @@ from ledger.cli.console import (
     tr,
 )
 from ledger.cli.inspecting.standings import ranking_lines
-from ledger.cli.inspecting.wording import AnswerWords, join_parts
-from ledger.cli.opening import AsOf, Json, ValidOn, day, moment, reading_ledger
+from ledger.cli.inspecting.wording import AnswerFormatter, join_parts
+from ledger.cli.opening import AsOf, Json, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.screen import All, ShortAnswer
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import in_chosen_language
-from ledger.questions.answer import views_at
-from ledger.questions.supposing.left_out import Affected
+from ledger.questions.answer import event_views_at
+from ledger.questions.supposing.omitted_events import Affected
 from ledger.questions.supposing.scenario import Scenario
-from ledger.questions.supposing.supposed_words import supposed_heading, supposed_table
 from ledger.questions.supposing.what_if import Supposition, what_if
+from ledger.questions.supposing.what_if_table import supposed_heading, supposed_table
 
 app = typer.Typer()
 
@@ -40,13 +40,14 @@ def what_if_command(
 
     {"season": "2024", "without": [51]}
     """
-    scenario = _at_cut(model_in_file(Scenario, file), as_of=moment(as_of), valid_on=day(valid_on))
+    scenario = _at_cut(
+        model_in_file(Scenario, file), as_of=parse_as_of(as_of), valid_on=option_date(valid_on)
+    )
     with reading_ledger() as ledger:
         answer = what_if(ledger, scenario)
         end_with_json(answer, wanted=json)
-        _layout(AnswerWords(ledger, answer, answer.season), answer, show_all=whole).print(
-            whole=whole
-        )
+        layout = _layout(AnswerFormatter(ledger, answer, answer.season), answer, show_all=whole)
+        layout.print(whole=whole)
 
 
 def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
@@ -57,7 +58,7 @@ def _at_cut(scenario: Scenario, **cut: object) -> Scenario:
     return scenario.model_copy(update=options)
 
 
-def _layout(words: AnswerWords, answer: Supposition, *, show_all: bool) -> ShortAnswer:
+def _layout(words: AnswerFormatter, answer: Supposition, *, show_all: bool) -> ShortAnswer:
     """Return each unit that would differ; `show_all` adds affected events and standings."""
     table = supposed_table(answer, words.ledger.regulations)
     rows = [f"· {words.sentence(line)}" for line in table.lines(words.names)]
@@ -66,23 +67,24 @@ def _layout(words: AnswerWords, answer: Supposition, *, show_all: bool) -> Short
         (answer.consequences, tr("Bỏ theo, vì tiếp theo những gì đã bỏ")),
         (answer.resting, tr("Vẫn giữ, nhưng dựa trên điều theo giả định không có")),
     ):
+        count_line = f"{heading}: {len(events)}"
         if events and show_all:
-            rows += [
-                "\n" * bool(rows) + f"{heading}: {len(events)}",
-                *_affected_lines(words, events),
-            ]
+            rows.append(f"\n{count_line}" if rows else count_line)
+            rows += _affected_lines(words, events)
         elif events:
-            counts.append(f"{heading}: {len(events)}")
-    for cluster in answer.clusters if show_all else ():
-        rows.append(
-            "\n" * bool(rows) + tr("Xếp hạng {cluster} sau giả định", cluster=cluster.cluster)
-        )
-        rows += ranking_lines(words, cluster.after, cluster.places_after)
+            counts.append(count_line)
+    if show_all:
+        for cluster in answer.clusters:
+            heading = tr("Xếp hạng {cluster} sau giả định", cluster=cluster.cluster)
+            rows.append(f"\n{heading}" if rows else heading)
+            rows += ranking_lines(words, cluster.after, cluster.places_after)
     head = [f"{in_chosen_language(supposed_heading(table))}.", *_other_regulations(words, answer)]
-    return ShortAnswer(head, rows, [*counts, *words.foot()], noun=both("đơn vị", "on the list"))
+    return ShortAnswer(
+        head, rows, [*counts, *words.footer_lines()], noun=both("đơn vị", "on the list")
+    )
 
 
-def _other_regulations(words: AnswerWords, answer: Supposition) -> Iterator[str]:
+def _other_regulations(words: AnswerFormatter, answer: Supposition) -> Iterator[str]:
     """Yield each regulation that the scenario applies in place of another."""
 
     def name(code: str, status: str) -> str:
@@ -107,9 +109,9 @@ def _other_regulations(words: AnswerWords, answer: Supposition) -> Iterator[str]
             )
 
 
-def _affected_lines(words: AnswerWords, events: Sequence[Affected]) -> Iterator[str]:
-    recorded = words.ledger.journal.chosen([event.position for event in events])
-    views = {view.position: view for view in views_at(words.ledger, recorded, words.cut)}
+def _affected_lines(words: AnswerFormatter, events: Sequence[Affected]) -> Iterator[str]:
+    recorded = words.ledger.journal.events_at([event.position for event in events])
+    views = {view.position: view for view in event_views_at(words.ledger, recorded, words.cut)}
     for event in events:
-        yield from words.event(views[event.position])
+        yield from words.event_lines(views[event.position])
         yield f"    → {words.sentence(event.why)}"

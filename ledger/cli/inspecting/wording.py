@@ -2,7 +2,8 @@
 
 All text is returned in the chosen language, Vietnamese or English. An "answer" is a query
 result, an event's "facts" are its payload, and `whole` is the `--all` option. A "shipped"
-regulation comes with the program, as opposed to one that an office issued.
+regulation comes with the program, as opposed to one that an office issued. `tr` translates a
+Vietnamese template and fills it in. `EventTold` is an event as queries present it.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -33,9 +34,13 @@ from ledger.kernel.values import VIETNAM, DocumentRef, Value
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, EventTold, event_view, reason_of
 from ledger.questions.inspecting.attribution import with_objections
-from ledger.questions.organising.clauses import rules_at_hand, rules_of_clause
+from ledger.questions.organising.clauses import rules_for_wording, rules_of_clause
 from ledger.questions.organising.directory import names_in_season, names_over_time
-from ledger.questions.plain_words import for_officials, is_clusters_choice, with_titles
+from ledger.questions.plain_words import (
+    adapt_leader_titles,
+    is_clusters_choice,
+    reword_for_officials,
+)
 from ledger.rulebook.regulation import PartyLevel, Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
@@ -49,7 +54,7 @@ _OMITTED = frozenset({
     "ResultsAggregated.units", "Verdict.layer", "Verdict.positions", "Verdict.regulation",
     "Verdict.requested",
 })  # fmt: skip
-"""Payload fields to skip: `AnswerWords.source` reports them, or only `thidua event` does."""
+"""Payload fields to skip: `source_lines` reports them, or only `thidua event` does."""
 _AWARDS = {"award", "chosen_level", "grade", "level", "merit", "nominated", "proposed"}
 """Fields with the code of an award or a grade."""
 _PARTLY_NAMED = {"authority": Authority, "entered_by": Role, "scored_by": Role}
@@ -67,10 +72,10 @@ def points(figure: Decimal | None) -> str:
 
 def signed_points(change: Decimal) -> str:
     """Return a change of points with its sign."""
-    return "+" * (change > 0) + points(change)
+    return ("+" if change > 0 else "") + points(change)
 
 
-def day_named(day: date) -> str:
+def day_text(day: date) -> str:
     """Return a day as the chosen language writes it."""
     return tr("{day}", day=day)
 
@@ -81,7 +86,7 @@ def code_name(code: str, names: Mapping[Any, str] | None = None) -> str:
     return _in_a_sentence(name) if name else code.lower().replace("_", " ")
 
 
-def party_rating_said(level: str | None) -> str:
+def party_rating_line(level: str | None) -> str:
     """Return the line with the party rating that counts for a unit."""
     rating = (
         code_name(level, names_of(PartyLevel)) if level else tr("chưa ghi xếp loại nào được tính")
@@ -89,26 +94,26 @@ def party_rating_said(level: str | None) -> str:
     return tr("Xếp loại tổ chức đảng: {rating}", rating=rating)
 
 
-def line_named(code: str) -> str:
+def criterion_code_text(code: str) -> str:
     """Return the code of a criterion or a group; the total has a word instead."""
     return tr("tổng điểm") if code == TOTAL_LINE else code
 
 
-def document_named(document: DocumentRef) -> str:
+def document_text(document: DocumentRef) -> str:
     """Return a document as it is printed, with its subject unless that is part of it."""
     subject = document.subject or ""
     return document.printed + ("" if subject in document.printed else f" «{subject}»")
 
 
-def documents_named(event: EventTold, besides: str = "") -> str:
+def cited_documents_text(event: EventTold, besides: str = "") -> str:
     """Return in one line the documents that an event cites, except those in the text `besides`."""
-    documents = dict.fromkeys(map(document_named, event.documents))
+    documents = dict.fromkeys(map(document_text, event.documents))
     return join_parts(*(document for document in documents if document not in besides))
 
 
 def label(model: type[Value], field: str, *, plural: bool = False) -> str:
     """Return the label of a field for the middle of a sentence."""
-    text = tr(label_of(model, field)).partition(" (")[0].replace("(s)", "s" * plural)
+    text = tr(label_of(model, field)).partition(" (")[0].replace("(s)", "s" if plural else "")
     return text if text[1:2].isupper() else text[0].lower() + text[1:]
 
 
@@ -132,7 +137,7 @@ def source_suffix(
     clause = rules.cite(clause) if rules else clause
     name = clause and tr("mục {clause}", clause=clause)
     if clause and rules and not rules.is_shipped:
-        name = in_chosen_language(both(rules.cited(clause), f"clause {clause}"))
+        name = in_chosen_language(both(rules.citation(clause), f"clause {clause}"))
     sources = join_parts(numbers and events, name)
     return sources and f" ({sources})"
 
@@ -146,7 +151,7 @@ def recorded_up_to(answer: Answer) -> str:
     )  # fmt: skip
 
 
-class AnswerWords:
+class AnswerFormatter:
     """Formats a query result with the names and regulation of its season and point in time."""
 
     def __init__(
@@ -156,20 +161,20 @@ class AnswerWords:
 
         `whole`: events also get all their facts, the time of recording and the person's code.
         """
-        self.ledger, self._answer, self.whole = ledger, answer, whole
+        self.ledger, self._answer, self.show_all = ledger, answer, whole
         self.cut = Cut(answer.as_of.position, answer.valid_on)
         if season is None:
-            self.rules = rules_at_hand(ledger)
+            self.rules = rules_for_wording(ledger)
             self.names = names_over_time(ledger, None, None)
             return
         self._season = ledger.state(Season, season, until=Cut(self.cut.position))
-        self._day = self._season.within(answer.valid_on or date.max)
-        self.rules = ledger.regulations.of(self._season, self._day)
+        self._day = self._season.clamp_date(answer.valid_on or date.max)
+        self.rules = ledger.regulations.for_season(self._season, self._day)
         self.names = names_in_season(ledger, season, self.cut.position, answer.valid_on)
 
     @classmethod
-    def say[A: Answer](
-        cls, ledger: Ledger, answer: A, layout: Callable[[AnswerWords, A], Iterable[str]],
+    def print_answer[A: Answer](
+        cls, ledger: Ledger, answer: A, layout: Callable[[AnswerFormatter, A], Iterable[str]],
         season: str | None, *, json: bool, whole: bool,
     ) -> None:  # fmt: skip
         """Print an answer with the objections to its events, as JSON or in its `layout`."""
@@ -183,10 +188,10 @@ class AnswerWords:
 
     def sentence(self, text: str, cluster: str = "") -> str:
         """Return a sentence in the chosen language, with names in place of codes."""
-        vietnamese = for_officials(text, self.names, context_codes=[cluster])
-        return in_chosen_language(both(vietnamese, self.names.within(prefer_english(text))))
+        vietnamese = reword_for_officials(text, self.names, context_codes=[cluster])
+        return in_chosen_language(both(vietnamese, self.names.replace_codes(prefer_english(text))))
 
-    def rung(self, code: str | None) -> str:
+    def award_name(self, code: str | None) -> str:
         """Return the name of an award or grade; an office's own names are not translated."""
         if code is None:
             return tr("không có")
@@ -200,6 +205,8 @@ class AnswerWords:
         total = tr("{points} điểm", points=points(figure))
         if figure is None or layer is None:
             return total
+        # The usual names do not fit a regulation without self-scoring ("first figure"), one without
+        # a cluster's review ("scored by the standing body"), or an office's own ("final figure").
         special_names = {
             "SELF": not self.rules.scoring.self and tr("điểm ban đầu"),
             "REVIEW": not self.rules.scoring.review and tr("Thường trực chấm"),
@@ -207,7 +214,7 @@ class AnswerWords:
         }
         return f"{total} ({special_names.get(layer) or code_name(layer, LAYERS)})"
 
-    def regulation(self) -> str:
+    def regulation_line(self) -> str:
         """Return a line naming the regulation, with a caveat if it is unofficial or expired."""
         rules, regulations = self.rules, self.ledger.regulations
         successor = regulations.successor(rules, self._season.council, self.cut)
@@ -229,12 +236,12 @@ class AnswerWords:
                 reason=f"«{objection.reason}»" if objection.reason else tr("lý do đã bị xóa"),
             ) + source_suffix(None, [objection.position])  # fmt: skip
 
-    def foot(self) -> Iterator[str]:
+    def footer_lines(self) -> Iterator[str]:
         """Yield the objections to the answer's events, and its point in time."""
         yield from self.objections()
         yield recorded_up_to(self._answer)
 
-    def event(
+    def event_lines(
         self, event: EventTold, figures: str = "", notes: Sequence[str] = ()
     ) -> Iterator[str]:
         """Yield lines on an event: what happened, who did it and why.
@@ -246,14 +253,14 @@ class AnswerWords:
         source = source_suffix(event.clause if rules else None, [event.position], rules)
         void = tr("VÔ HIỆU: ") if event.voided_by else ""
         description = join_parts(figures, event_kind_name(event), between=": ")
-        yield f"· {day_named(event.on)}  {void}{description}{source}"
-        if self.whole or not figures:
+        yield f"· {day_text(event.on)}  {void}{description}{source}"
+        if self.show_all or not figures:
             facts = self.facts(self.ledger.journal.at(event.position).facts)
-            if details := join_parts(self._about(event.stream), *facts):
+            if details := join_parts(self._stream_subjects(event.stream), *facts):
                 yield f"    {details}"
-        yield from (f"    {line}" for line in self.source(event, notes))
+        yield from (f"    {line}" for line in self.source_lines(event, notes))
 
-    def _about(self, stream: str) -> str:
+    def _stream_subjects(self, stream: str) -> str:
         """Name a stream's subjects, omitting those that the whole result is already about."""
         kind, *codes = stream.split("/")
         subjects = [
@@ -265,9 +272,9 @@ class AnswerWords:
 
     def role(self, role: str, body: str, day: date) -> str:
         """Return the name of a role; head and deputy are called as in the cluster of `body`."""
-        return with_titles(self.ledger, code_name(role, names_of(Role)), [body], day)
+        return adapt_leader_titles(self.ledger, code_name(role, names_of(Role)), [body], day)
 
-    def source(self, event: EventTold, notes: Sequence[str] = ()) -> Iterator[str]:
+    def source_lines(self, event: EventTold, notes: Sequence[str] = ()) -> Iterator[str]:
         """Yield an event's author, reason and documents, and what became of it."""
         yield from self._authorship(event)
         if event.implied:
@@ -278,24 +285,27 @@ class AnswerWords:
         if event.reason or event.erased:
             yield tr("Lý do: {reason}", reason=event.reason or _why_erased(event))
         if event.documents:
-            yield tr("Văn bản: {documents}", documents=documents_named(event))
+            yield tr("Văn bản: {documents}", documents=cited_documents_text(event))
         yield from self._later_history(event)
 
     def _authorship(self, event: EventTold) -> Iterator[str]:
+        """Yield to whom an event is attributed (`author`), and who recorded it (`by`)."""
         author, behalf = event.author, event.on_behalf_of
         byline = self.role(author.role, author.body, event.on)
         byline += f" ({self.names.on(author.body, event.on)})"
-        if behalf and author.body == event.by.body and author.role == event.by.role:
-            body = code_name(behalf, bodies) if behalf in (bodies := names_of(Authority)) else None
+        author_is_recorder = author.body == event.by.body and author.role == event.by.role
+        if behalf and author_is_recorder:  # ", on behalf of …"
+            authorities = names_of(Authority)
+            body = code_name(behalf, authorities) if behalf in authorities else None
             byline += tr(", thay mặt {body}", body=body or self.names.on(behalf, event.on))
-        elif behalf:
+        elif behalf:  # "; entered by …"
             byline += tr("; {body} ghi thay", body=self.names.on(event.by.body, event.on))
         if TOPICS[event.topic].nature == "DERIVED":
             byline = tr("sổ tự ghi, trong một việc của {author}", author=byline)
         if event.by_meeting:
             byline = tr("cuộc họp, chủ trì là {author}", author=byline)
         yield tr("Do: {author}", author=byline)
-        if self.whole:
+        if self.show_all:
             yield tr(
                 "Ghi lúc {time}, người ghi: {person} ({role}, {body})",
                 time=event.first_recorded_at, person=event.by.person, body=event.by.body,
@@ -306,7 +316,6 @@ class AnswerWords:
 
     def _later_history(self, event: EventTold) -> Iterator[str]:
         """Yield whether an event was entered late, replayed, corrected, voided or objected to."""
-        journal = self.ledger.journal
         if event.inserted_at:
             yield tr(
                 "Ghi muộn, ngày {day}.", day=event.first_recorded_at.astimezone(VIETNAM).date()
@@ -318,31 +327,7 @@ class AnswerWords:
             yield tr(
                 "Ghi lại thay sự kiện {event}, vì một việc trước đó đã đổi.", event=originals[-1]
             )
-        for revision in event.revisions:
-            copy = journal.at(revision.position)
-            first = journal.at(copy.act_from or copy.position).facts
-            reason = isinstance(first, EnteredInError) and reason_of(first)
-            replaced_positions = copy.corrects.replaced if copy.corrects else ()
-            now = self._entry(copy)
-            old_facts = [
-                fact
-                for position in replaced_positions[-1:]
-                for fact in self._entry(journal.at(position))
-            ]
-            old_facts = [fact for fact in old_facts if fact not in now]
-            moment = revision.recorded_at.astimezone(VIETNAM)
-            heading = tr(
-                "Đã tính lại ngày {day}, do {body}" if revision.is_late
-                else "Đã sửa ngày {day}, do {body}",
-                day=moment.date(),
-                body=self.name(revision.by.body),
-            )  # fmt: skip
-            yield join_parts(
-                heading + source_suffix(None, [revision.position]),
-                self.whole and f"{moment:%H:%M:%S}, {revision.by.person}",
-                old_facts and tr("trước đó ghi {facts}", facts=old_facts),
-                reason and tr("lý do: {reason}", reason=reason),
-            )
+        yield from self._revision_lines(event)
         if event.voided_by:
             yield tr(
                 "Vô hiệu theo sự kiện {event}, thay bằng sự kiện {other}." if event.replaced_by
@@ -355,21 +340,51 @@ class AnswerWords:
             if event.position in objection.events:
                 yield tr("Có ý kiến không đồng ý ở sự kiện {event}.", event=objection.position)
 
-    def _entry(self, recorded: AnyRecorded) -> list[str]:
+    def _revision_lines(self, event: EventTold) -> Iterator[str]:
+        """Yield who corrected or recomputed an event, when, why, and what it said before."""
+        journal = self.ledger.journal
+        for revision in event.revisions:
+            copy = journal.at(revision.position)
+            # The reason is in the error declaration that began the correction's transaction.
+            first_facts = journal.at(copy.act_from or copy.position).facts
+            reason = isinstance(first_facts, EnteredInError) and reason_of(first_facts)
+            old_facts = self._replaced_details(copy)
+            moment = revision.recorded_at.astimezone(VIETNAM)
+            heading = tr(
+                "Đã tính lại ngày {day}, do {body}" if revision.is_late
+                else "Đã sửa ngày {day}, do {body}",
+                day=moment.date(),
+                body=self.name(revision.by.body),
+            )  # fmt: skip
+            yield join_parts(
+                heading + source_suffix(None, [revision.position]),
+                self.show_all and f"{moment:%H:%M:%S}, {revision.by.person}",
+                old_facts and tr("trước đó ghi {facts}", facts=old_facts),
+                reason and tr("lý do: {reason}", reason=reason),
+            )
+
+    def _replaced_details(self, copy: AnyRecorded) -> list[str]:
+        """Return the details of the previous version that a corrected copy no longer has."""
+        new_details = self._comparable_details(copy)
+        if not copy.corrects or not copy.corrects.replaced:
+            return []
+        previous = self.ledger.journal.at(copy.corrects.replaced[-1])
+        return [text for text in self._comparable_details(previous) if text not in new_details]
+
+    def _comparable_details(self, recorded: AnyRecorded) -> list[str]:
         """Return an event's correctable details as strings, for comparing two versions."""
         event, facts = event_view(recorded), recorded.facts
         self_scored = facts.lines if isinstance(facts, SelfScoreSubmitted) else ()
         parts = (
-            self._about(event.stream), *self.facts(recorded.facts), day_named(event.on),
-            event.reason and f"«{event.reason}»", *map(document_named, event.documents),
+            self._stream_subjects(event.stream), *self.facts(recorded.facts), day_text(event.on),
+            event.reason and f"«{event.reason}»", *map(document_text, event.documents),
             *(f"{line.criterion}: {points(line.points)}" for line in self_scored),
         )  # fmt: skip
-        return [
-            piece
-            for part in parts
-            if part
-            for piece in ([part] if ": " in part else part.split(" → "))
-        ]
+        details = []
+        for part in filter(None, parts):
+            # Split an unlabelled change, "old → new", so that each side is compared by itself.
+            details += [part] if ": " in part else part.split(" → ")
+        return details
 
     def facts(self, facts: Value, awards: Mapping[str, str] | None = None) -> list[str]:
         """Return the payload of an event, or a nested part of it, as "label: value" strings.
@@ -380,10 +395,11 @@ class AnswerWords:
         values = dict(facts)
         if wording := values.get("wording"):
             awards = {entry.code: entry.name for entry in (*wording.awards, *wording.bodies)}
-        assumed_fields = values.get("assumed") or ()
+        assumed_fields = values.get("assumed") or ()  # not stated in the source document
         lines: list[str] = []
         for field, info in model.model_fields.items():
             value = values[field]
+            # `merit` is the award before it was lowered, so it matters only if it differs.
             repeats_award = field == "merit" and value == values["award"]
             if field in assumed_fields or repeats_award or not self._is_shown(model, field, value):
                 continue
@@ -391,62 +407,64 @@ class AnswerWords:
             texts = [self._value(field, info, part, awards or {}) for part in parts]
             name = label(model, field, plural=len(parts) > 1 or field == "members")
             if isinstance(parts[0], Ballot | ReprimandDocument) or hasattr(parts[0], "after"):
-                lines += filter(None, texts)
+                lines += filter(None, texts)  # ballots, reprimands and changes need no label
             elif field == "after" and values.get("before") is not None:
                 # Merge with the preceding "before" line, giving "old → new".
                 lines[-1] = f"{lines[-1].partition(': ')[2]} → {texts[0]}"
-            elif field in {"criteria", "lines", "streams"} and isinstance(value, tuple):
-                lines.append(tr("số mục: {count}", count=len(value)))
-            elif field == "units" and isinstance(facts, QuotaTieDecided):
-                lines.append(tr("thứ tự: {units}", units=texts))
             else:
-                name = tr("điểm") if field == "after" and isinstance(value, Decimal) else name
-                between = "/" if field in {"quorum_of", "short_of"} else ", "
-                lines.append(f"{name}: {between.join(texts)}")
+                lines.append(_labelled_line(facts, field, name, texts))
         unstated_labels = [
             label(model, field) if field in values else code_name(field, _unstated_names(model))
             for field in assumed_fields
         ]
-        return lines + [tr("văn bản không ghi: {fields}", fields=unstated_labels)] * bool(
-            unstated_labels
-        )
+        if unstated_labels:
+            lines.append(tr("văn bản không ghi: {fields}", fields=unstated_labels))
+        return lines
 
     def _is_shown(self, model: type[Value], field: str, value: object) -> bool:
+        """Return whether `facts` prints a field: not if it is empty, or is reported elsewhere."""
         info = model.model_fields[field]
         is_empty = value in (None, (), "") or (isinstance(value, int) and value == info.default)
-        is_formula = field == "computed" and "standing" not in model.model_fields
-        if is_empty or is_formula or field in fields_with(model, STATED)[:1]:
+        # A formula's result is shown only beside the locked (`standing`) points that it disputes.
+        is_undisputed_formula = field == "computed" and "standing" not in model.model_fields
+        if is_empty or is_undisputed_formula:
             return False
-        if isinstance(value, DocumentRef):  # `source` names it; these say what it does to another
+        if field in fields_with(model, STATED)[:1]:  # the author's reason: see `source_lines`
+            return False
+        if isinstance(value, DocumentRef):  # `source_lines` lists it; "paper." events show its role
             return field != "document" and getattr(model, "topic", "").startswith("paper.")
         if field == "documents":
             return isinstance(value, tuple) and isinstance(value[0], ReprimandDocument)
-        is_known = field == "matter" and hasattr(self._answer, "matter")
-        return not is_known and _OMITTED.isdisjoint({field, f"{model.__name__}.{field}"})
+        if field == "matter" and hasattr(self._answer, "matter"):  # the whole result is about it
+            return False
+        return _OMITTED.isdisjoint({field, f"{model.__name__}.{field}"})
 
     def _value(self, field: str, info: FieldInfo, value: object, awards: Mapping[str, str]) -> str:  # noqa: C901, PLR0911, PLR0912 — one case for each type
+        """Return a field's value, or one item of it, as text; empty for an unchanged criterion."""
         match value:
             case bool():
                 return tr("có" if value else "không")
             case Ballot(votes_for=votes, members=members):
                 # Skip the first two fields, which `share` reports.
-                others = self.facts(value)[2:] if self.whole else ()
+                others = self.facts(value)[2:] if self.show_all else ()
                 share = tr("{votes} trên {members} thành viên đồng ý", votes=votes, members=members)
                 return join_parts(share, *others)
             case DocumentRef():
-                return document_named(value)
+                return document_text(value)
             case Addressee():
                 return value.code
             case ReprimandDocument():
                 return (
-                    f"{document_named(value.document)} "
+                    f"{document_text(value.document)} "
                     f"({join_parts(*self.facts(value), between=', ')})"
                 )
             case Value() if {"criterion", "before", "after"} <= (row := dict(value)).keys():
                 change = f"{points(row['before'])} → {points(row['after'])}"
-                line = join_parts(row.get("unit"), line_named(row["criterion"]), between=" ")
-                is_idle = row["before"] == row["after"] and "unit" not in row
-                return "" if is_idle else f"{line}: {change}"
+                line = join_parts(
+                    row.get("unit"), criterion_code_text(row["criterion"]), between=" "
+                )
+                is_unchanged = row["before"] == row["after"] and "unit" not in row
+                return "" if is_unchanged else f"{line}: {change}"
             case Value():
                 return f"({join_parts(*self.facts(value, awards), between=', ')})"
             case str() if names := names_of(info.annotation):
@@ -454,18 +472,18 @@ class AnswerWords:
             case str() if field in {*_AWARDS, "authority"} and value in awards:
                 return awards[value]
             case str() if field in _AWARDS:
-                return self.rung(value)
+                return self.award_name(value)
             case str() if value in (names := names_of(_PARTLY_NAMED.get(field))):
                 return code_name(value, names)
             case str() if codes := next(marks_of(info, Codes), None):
                 code, _, part = value.partition("/")
-                name = in_chosen_language(both(codes.named(code), code_name(code)))
+                name = in_chosen_language(both(codes.display_name(code), code_name(code)))
                 return join_parts(name, part, between=" ")
             case str():
                 return (
                     value.rpartition("/")[2]
                     if STREAM in marks_of(info, object)
-                    else line_named(value)
+                    else criterion_code_text(value)
                 )
         return tr("{value}", value=value)
 
@@ -473,6 +491,19 @@ class AnswerWords:
 def event_kind_name(event: EventTold) -> str:
     """Return the name of an event's kind."""
     return _in_a_sentence(TOPICS[event.topic].viet_name)
+
+
+def _labelled_line(facts: Value, field: str, name: str, texts: list[str]) -> str:
+    """Return a field as "name: texts", except for the few fields with a wording of their own."""
+    value = getattr(facts, field)
+    if field in {"criteria", "lines", "streams"} and isinstance(value, tuple):
+        return tr("số mục: {count}", count=len(value))  # "items: 12"
+    if field == "units" and isinstance(facts, QuotaTieDecided):
+        return tr("thứ tự: {units}", units=texts)  # "order: …"
+    if field == "after" and isinstance(value, Decimal):
+        name = tr("điểm")  # "points"
+    is_fraction = field in {"quorum_of", "short_of"}
+    return f"{name}: {('/' if is_fraction else ', ').join(texts)}"
 
 
 def _unstated_names(model: type[Value]) -> Mapping[str, str]:
@@ -489,4 +520,5 @@ def _in_a_sentence(name: str) -> str:
     """Return a fixed name in the chosen language, without the capital of an English label."""
     first, *others = tr(name).split(" ")
     is_proper = any(word.istitle() for word in others) or first.isupper()
-    return " ".join([first if is_proper or name.startswith(first) else first.lower(), *others])
+    is_untranslated = name.startswith(first)
+    return " ".join([first if is_proper or is_untranslated else first.lower(), *others])

@@ -5,12 +5,12 @@ from typing import Annotated
 
 import typer
 
-from ledger.accounts.local_accounts import invite, unreachable
+from ledger.accounts.local_accounts import invite, unreachable_warning
 from ledger.acts.policy import require
 from ledger.acts.rights import ADMIN
 from ledger.acts.scope import Scope
 from ledger.cli.console import say, tr
-from ledger.cli.opening import As, Json, actor, reading_ledger, recording
+from ledger.cli.opening import As, Json, parse_actor, reading_ledger, recording_ledger
 from ledger.cli.writing import record_act
 from ledger.questions.organising.accounts import linked_accounts
 from ledger.settings import Settings
@@ -43,8 +43,8 @@ def invite_command(
 ) -> None:
     """Mời người đặt tên và mật khẩu, và in địa chỉ để mở. Mật khẩu cũ của người đó hết hiệu lực."""
     settings = Settings()
-    with recording() as ledger:
-        admin = actor(by, ledger)
+    with recording_ledger() as ledger:
+        admin = parse_actor(by, ledger)
         for invitee in who:
             invitation = invite(ledger, invitee, by=admin, phone_lost=phone_lost)
             say(
@@ -56,10 +56,10 @@ def invite_command(
                     path=invitation.path,
                 )
             )
-            if invitation.about_codes:
-                say(invitation.about_codes)
+            if invitation.codes_notice:
+                say(invitation.codes_notice)
     say(tr("Mỗi địa chỉ dùng một lần, và không in lại được: mất thì mời lại."))
-    if warning := unreachable(settings.address):
+    if warning := unreachable_warning(settings.address):
         say(warning)
 
 
@@ -74,8 +74,8 @@ def link_command(
 ) -> None:
     """Gắn tài khoản đăng nhập với một người. Sổ cái không ghi tài khoản, chỉ ghi rằng đã gắn."""
     fields = {"identity_issuer": _issuer(issuer), "account": account}
-    with recording() as ledger:
-        record_act(ledger, "account.link", {"person": who}, actor(by, ledger), **fields)
+    with recording_ledger() as ledger:
+        record_act(ledger, "account.link", {"person": who}, parse_actor(by, ledger), **fields)
 
 
 @person.command("unlink")
@@ -92,16 +92,17 @@ def unlink_command(
 ) -> None:
     """Gỡ tài khoản đăng nhập khỏi một người và xóa hẳn tài khoản đó khỏi cơ sở dữ liệu."""
     fields = {"identity_issuer": issuer, "account": account}
-    with recording() as ledger:
-        record_act(ledger, "account.unlink", {"person": who}, actor(by, ledger), **fields)
+    with recording_ledger() as ledger:
+        record_act(ledger, "account.unlink", {"person": who}, parse_actor(by, ledger), **fields)
 
 
 @person.command("list")
 def list_command(by: As, json: Json = False) -> None:
     """In các tài khoản đã gắn, cho người quản trị: mã người, tài khoản, nơi cấp."""
     with reading_ledger() as ledger:
-        says, on = "Xem tài khoản đăng nhập của người", ledger.today()
-        require(ledger, says, None, (ADMIN,), actor(by, ledger), on, Scope())
+        says = "Xem tài khoản đăng nhập của người"
+        on = ledger.today()
+        require(ledger, says, None, (ADMIN,), parse_actor(by, ledger), on, Scope())
         links = linked_accounts(ledger)
     for link in links:
         account = {"person": link.person, "account": link.subject, "identity_issuer": link.issuer}

@@ -1,6 +1,11 @@
 """Commands for the owner of the database and the operator of the service.
 
-Migrate, erasure, init, appoint-admin, start, serve, token.
+`migrate` upgrades the schema, `erasure reapply` repeats all lawful erasures, `init` founds an empty
+ledger, and `appoint-admin` appoints an administrator when no existing one can. `start` serves an
+office's real ledger, `serve` also loads the demo into a new one, and `token` prints demo tokens.
+
+`demo.seed_state` is EMPTY, BEGUN (part of the demo is loaded), TOLD (all of it) or OTHER (other
+data). The file `FIRST_START` marks a real ledger that awaits its first administrator.
 """
 
 import sys
@@ -13,20 +18,20 @@ import typer
 
 from ledger import demo
 from ledger.accounts.local_accounts import LOCAL
-from ledger.acts.correcting.copied_texts import missed_copies
+from ledger.acts.correcting.copied_texts import missed_copy_warnings
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.council import Level
 from ledger.cli.console import say
-from ledger.cli.opening import day, recording
+from ledger.cli.opening import option_date, recording_ledger
 from ledger.cli.operating.first_sign_in import address_lines, how_to_sign_in
-from ledger.cli.pasting import pasteable
+from ledger.cli.pasting import pasteable_command
 from ledger.cli.progress_bar import progress_bar
 from ledger.cli.writing import name_and_value, role
-from ledger.demo.seeding import share_loaded
+from ledger.demo.seeding import fraction_loaded
 from ledger.english.phrases import phrase
 from ledger.importing.season_files import init
 from ledger.importing.season_files.founding import appoint_administrator
-from ledger.journal.erasure import reapply
+from ledger.journal.erasure import reapply_erasures
 from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import DATABASE_AWAY, Ledger
@@ -42,8 +47,8 @@ from ledger.operations.bootstrap import (
 )
 from ledger.operations.bootstrap.keys import has_brought_keys
 from ledger.operations.bootstrap.opening import configured
-from ledger.operations.database_checks import is_office, refuse_many
-from ledger.operations.first_start.address import forget_used, new_address
+from ledger.operations.database_checks import is_office, refuse_hosting_settings
+from ledger.operations.first_start.address import forget_used_address, new_address
 from ledger.proofs.signing.keys import origin_of
 from ledger.questions.organising.accounts import started_by_page
 from ledger.settings import FIRST_START, Settings, office_data_directory
@@ -81,9 +86,9 @@ def erasure_reapply() -> None:
     with addresses(Settings(), there=True) as urls:
         say("viết lại các bảng có thể có tên người; bảng đang viết bị khóa cả đọc và ghi", err=True)
         warnings = list[str]()
-        counts = reapply(urls.owner, warnings.append)
+        counts = reapply_erasures(urls.owner, warnings.append)
         with closing(open_ledger(urls.owner, None, pool=1)) as ledger:
-            for says in missed_copies(ledger):
+            for says in missed_copy_warnings(ledger):
                 say(says)
     say(f"đã xóa lại {counts.parts} phần nội dung của sự kiện và {counts.names} tên người")
     if counts.accounts:
@@ -124,15 +129,16 @@ def init_command(  # noqa: PLR0913, PLR0917 — its options
 ) -> None:
     """Mở sổ cái trống: hội đồng, cơ quan thường trực và người quản trị đầu tiên."""
     person, body = _person_of_body(who)
-    bodies = dict(map(name_and_value, others or ()))
-    if len(bodies.keys() & {*BodyKind}) != len(others or ()):
+    bodies = dict(map(name_and_value, others or ()))  # other organisations' names, by kind
+    has_unknown_or_repeated_kind = len(bodies.keys() & {*BodyKind}) != len(others or ())
+    if has_unknown_or_repeated_kind:
         raise typer.BadParameter(
             both(
                 f"--body nhận mỗi loại một lần: {', '.join(BodyKind)}",
                 f"--body takes each kind once: {', '.join(BodyKind)}",
             )
         )
-    with recording(as_owner=True) as ledger:
+    with recording_ledger(as_owner=True) as ledger:
         receipt = init(
             ledger,
             person=person,
@@ -141,10 +147,10 @@ def init_command(  # noqa: PLR0913, PLR0917 — its options
             council_name=name,
             body_name=body_name,
             level=level,
-            from_day=day(from_day),
+            from_day=option_date(from_day),
             is_clerk=clerk,
             bodies=bodies,
-            kept_from=day(kept_from),
+            kept_from=option_date(kept_from),
         )
         signing_in = how_to_sign_in(ledger, Settings())
     vietnamese = "sổ cái đã mở từ trước" if receipt.again else "đã mở sổ cái"
@@ -164,7 +170,7 @@ def appoint_command(
     """Chỉ định người quản trị mới (theo địa chỉ của chủ sở hữu); sổ ghi lại việc này."""
     person, body = _person_of_body(who)
     paper = DocumentRef(printed=document) if document else None
-    with recording(as_owner=True) as ledger:
+    with recording_ledger(as_owner=True) as ledger:
         receipt = appoint_administrator(
             ledger, person=person, body=body, reason=reason, document=paper
         )
@@ -188,7 +194,7 @@ def _person_of_body(argument: str) -> tuple[str, str]:
 
 
 def _say_how_to_enter(person: str, body: str) -> None:
-    inviting = pasteable("account", "invite", person, "--as", f"{person}:{body}:ADMIN")
+    inviting = pasteable_command("account", "invite", person, "--as", f"{person}:{body}:ADMIN")
     say(
         both(
             f"để người đó đăng nhập trên trang web: {inviting}",
@@ -215,7 +221,7 @@ def start_command() -> None:
     creating = settings.model_copy(update={"issuer": None, "public_url": None})
     with configured(creating, as_owner=True) as ledger:
         seed_state = demo.seed_state(ledger)
-    if seed_state in {"BEGUN", "TOLD"}:
+    if seed_state in {"BEGUN", "TOLD"}:  # real data must not be mixed with the demo's
         raise CannotRun(
             "sổ này có mùa mẫu nên không dùng cho dữ liệu thật được: hãy bỏ THIDUA_DATA và "
             "DATABASE_URL, hoặc cho chúng trỏ tới một nơi còn trống"
@@ -224,10 +230,12 @@ def start_command() -> None:
         (data / FIRST_START).touch(0o600)
 
     def greeting(ledger: Ledger) -> str:
+        """Say where to sign in, or give the one-time URL at which an empty ledger is founded."""
         command = f"THIDUA_DATA={quote(str(data))} thidua" if has_own_data else "thidua --office"
         data_hint = f"Dữ liệu nằm trong {data}; lệnh khác cho sổ này bắt đầu bằng «{command}»."
-        if ledger.journal.head()[0]:
-            forget_used(ledger, data)
+        last_position, _ = ledger.journal.head()
+        if last_position:
+            forget_used_address(ledger, data)
             usual = [f"Mở {settings.address} trong trình duyệt để đăng nhập."]
             return join_messages("\n", [*(address_lines(ledger, settings) or usual), data_hint])
         return (
@@ -247,35 +255,41 @@ def serve_command() -> None:
 
     def fill(addresses: Addresses, ledger: Ledger) -> None:
         """Load or resume the demo data, unless this ledger is meant for real use."""
-        forget_used(ledger, settings.data)
-        if settings.database_url is not None and not settings.demo:
-            return
-        seed_state = demo.seed_state(ledger)
-        origins = {origin_of(app) for app in keyring(settings).known_apps()}
-        if seed_state not in {"EMPTY", "BEGUN"} or (
-            seed_state == "EMPTY" and is_office(settings, origins)
-        ):
-            return
-        if seed_state == "EMPTY" and has_brought_keys(settings):
-            say(
-                both(
-                    "Không nạp mùa mẫu vì ở đây có sẵn khóa ký, có thể là của cơ quan. Muốn xem "
-                    "mùa "
-                    "mẫu, hãy dùng một thư mục dữ liệu mới (THIDUA_DATA), không kèm khóa.",
-                    "The demo is not loaded, because this directory has signing keys. For the "
-                    "demo, set THIDUA_DATA to a new directory.",
-                ),
-                err=True,
-            )
+        forget_used_address(ledger, settings.data)
+        if not _should_load_demo(settings, ledger):
             return
         owner = open_ledger(addresses.owner, keyring(settings), pool=2, promises=promises(settings))
         label = both("Đang nạp dữ liệu mẫu", "Loading the demo")
         if not sys.stderr.isatty():
             say(label, err=True)  # the service's log explains the wait
         with closing(owner), progress_bar(label) as show:
-            demo.seed(ledger, owner, lambda day: show(share_loaded(ledger, day), 1))
+            demo.seed(ledger, owner, lambda day: show(fraction_loaded(ledger, day), 1))
 
-    raise typer.Exit(serve(settings, fill, _greeting, demo.demo_only, _WORKER))
+    raise typer.Exit(serve(settings, fill, _greeting, demo.has_only_demo_data, _WORKER))
+
+
+def _should_load_demo(settings: Settings, ledger: Ledger) -> bool:
+    """Return whether to load or resume the demo; if only existing keys prevent it, say so."""
+    if settings.database_url is not None and not settings.demo:
+        return False  # an external database gets the demo only on request
+    seed_state = demo.seed_state(ledger)
+    ledger_origins = {origin_of(app_key) for app_key in keyring(settings).known_app_keys()}
+    if seed_state != "EMPTY":
+        return seed_state == "BEGUN"  # an interrupted load goes on
+    if is_office(settings, ledger_origins):
+        return False
+    if has_brought_keys(settings):  # they may be an office's real keys
+        say(
+            both(
+                "Không nạp mùa mẫu vì ở đây có sẵn khóa ký, có thể là của cơ quan. Muốn xem mùa "
+                "mẫu, hãy dùng một thư mục dữ liệu mới (THIDUA_DATA), không kèm khóa.",
+                "The demo is not loaded, because this directory has signing keys. For the "
+                "demo, set THIDUA_DATA to a new directory.",
+            ),
+            err=True,
+        )
+        return False
+    return True
 
 
 def _greeting(ledger: Ledger) -> str:
@@ -322,17 +336,17 @@ def token_command(
     from api.main import DEMO_ONLY, demo_token  # noqa: PLC0415 — only this needs the web
 
     settings = Settings()
-    refuse_many(settings)
+    refuse_hosting_settings(settings)
     tokens = [demo_token(settings, holder) for holder in (person, *(others or ()))]
-    is_office_ledger = is_own = False
+    is_office_ledger = has_real_data = False
     if not settings.demo:
         is_office_ledger = (settings.data / FIRST_START).exists()
         # A token can be made before there is a ledger.
         with suppress(CannotRun, *DATABASE_AWAY), configured(settings) as ledger:
-            is_office_ledger = is_office_ledger or started_by_page(ledger)
-            is_own = demo.seed_state(ledger) not in {"EMPTY", "BEGUN", "TOLD"}
-    if is_office_ledger or (is_own and settings.public_url):
+            is_office_ledger = is_office_ledger or started_by_page(ledger)  # founded in a browser
+            has_real_data = demo.seed_state(ledger) not in {"EMPTY", "BEGUN", "TOLD"}
+    if is_office_ledger or (has_real_data and settings.public_url):  # in real use: no demo tokens
         raise CannotRun(DEMO_ONLY)
-    if is_own:  # `thidua serve` on this machine takes the token, `thidua start` does not
+    if has_real_data:  # `thidua serve` on this machine takes the token, `thidua start` does not
         say(DEMO_ONLY, err=True)
     say("\n".join(tokens))

@@ -3,7 +3,9 @@
 The private signing keys (application, log, witness) are not in a backup and are saved
 separately. The "log" is the transparency log, and its "origin" identifies the ledger. If a
 restored ledger may lack events that the log has signed, it must begin a "successor log"
-before it records again. `owner` is the connection URL of the database's owner.
+before it records again; a "restore mark" in the log's directory blocks recording until then.
+`owner` is the connection URL of the database's owner. A "vkey" is a public key as text. A plain
+`pg_dump` file (a "dump") can be restored too; its `signers` are the application keys found in it.
 """
 
 import os
@@ -23,28 +25,28 @@ import typer
 from ledger.audit.evidence.findings import FORKED
 from ledger.cli.console import expect_writable, say, tr
 from ledger.cli.operating.restore_dialogue import (
-    AFTER_LOSS,
+    LOST_KEY_COMMAND,
     ask_keys,
-    ask_place,
-    ask_to_go_on,
+    ask_restore_location,
     how_to_open,
     next_command,
+    offer_successor_log,
 )
 from ledger.english.phrases import phrase
 from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.server.closing import close, reopen
 from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.chosen_language import mark_untranslated, message_of
-from ledger.kernel.durable import Differs, write_once
-from ledger.kernel.system_errors import is_there, why
+from ledger.kernel.durable import FileDiffers, write_once
+from ledger.kernel.system_errors import os_error_reason, path_exists
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
 from ledger.log.restored import restore_mark
 from ledger.operations.backup.archive import (
     BackupUnusable,
+    FileDigest,
     PublicKey,
     Summary,
-    Written,
     read_summary,
 )
 from ledger.operations.backup.last_backup import note_backup
@@ -55,7 +57,7 @@ from ledger.operations.backup.restoring import (
     migrations_of,
     restore,
 )
-from ledger.operations.backup.taking import LedgerPlace, new_file, take
+from ledger.operations.backup.taking import LedgerLocation, new_file, take_backup
 from ledger.operations.bootstrap import (
     first_log,
     keyring,
@@ -66,10 +68,10 @@ from ledger.operations.bootstrap import (
     signing_app,
     warn,
 )
-from ledger.operations.bootstrap.keys import keys_on_trial
+from ledger.operations.bootstrap.keys import discarding_keys_if_refused
 from ledger.operations.bootstrap.log import missing_events
 from ledger.operations.bootstrap.verdicts import NotVerified, verify_unattended
-from ledger.operations.database_checks import recorded
+from ledger.operations.database_checks import recorded_event_count
 from ledger.operations.hosting.listing import LISTING
 from ledger.operations.hosting.outcomes import note_outcome
 from ledger.operations.successor_log import lost_keys
@@ -127,7 +129,7 @@ def backup_command(
     last = summary.position
     description = f"{file}, {output.size} {tr('byte')}, SHA-256 {output.sha256}"
     say(tr("đã sao lưu đến sự kiện số {n}: {file}", n=last, file=description), err=to_stderr)
-    say(_reminder(summary, keys), err=to_stderr)
+    say(_keys_reminder(summary, keys), err=to_stderr)
     if file != PIPE and file.stat().st_mode & 0o044:
         say(tr("CHÚ Ý: đĩa này không giữ quyền của tệp, nên người khác cũng đọc được bản sao lưu"))
     if move:
@@ -158,26 +160,20 @@ def _remaining_ties(settings: Settings) -> Iterator[str]:
 
 def back_up(
     settings: Settings, file: Path, *, move: bool = False, replace: bool = False
-) -> tuple[Summary, Written]:
+) -> tuple[Summary, FileDigest]:
     """Verify a ledger, write its backup, and note the outcome for administrator and operator.
 
-    If verification does not pass, an existing file is never replaced, since it may be the last
-    good copy: the backup is written beside it, and then CannotRun is raised.
+    If verification leaves a doubt, `replace` spares the existing file, which may be the last good
+    copy: the backup is written beside it, and then CannotRun is raised. It is also raised after
+    backing up a tampered ledger, unless `move` is set. Any other doubt only gives a warning.
     """
-    keys, requested_file = keyring(settings), file
+    keys = keyring(settings)
+    requested_file = file
     with owner_address(settings, must_exist=True) as owner:
         if missing := missing_events(settings, owner):
             warn(phrase("CHÚ Ý: cơ sở dữ liệu đang thiếu {missing}", missing=missing))
-            if replace and (last_in_file := _events_in(file)) > (recorded(owner) or 0):
-                raise CannotRun(
-                    phrase(
-                        "không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
-                        "{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác",
-                        file=file,
-                        held=last_in_file,
-                        missing=missing,
-                    )
-                )
+            if replace:
+                _refuse_replacing_longer_backup(file, owner, missing)
         doubt, is_tampered = _verify(settings, owner)
         if doubt and replace and file.is_file():
             file = file.with_name(f"{file.name}.unverified-{datetime.now(UTC):%Y%m%dT%H%M%S}")
@@ -188,22 +184,15 @@ def back_up(
             _ledger_closed(owner) if move else nullcontext(),
             _backup_output(file, replace=replace) as stream,
         ):
-            summary, output = take(
-                LedgerPlace(owner, settings.data, keys.folder, settings.shared),
+            summary, output = take_backup(
+                LedgerLocation(owner, settings.data, keys.folder, settings.shared),
                 stream,
                 origin=_origin(keys),
                 keys=_signing_keys(settings, owner, keys),
                 last=move,
             )
         if file != requested_file or (is_tampered and not move):
-            not_replaced = (
-                phrase("không thay {file}, mà ", file=requested_file)
-                if file != requested_file
-                else ""
-            )
-            outcome = phrase("{kept}đã ghi {file} làm chứng cứ", kept=not_replaced, file=file)
-            says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=outcome)
-            raise CannotRun(join_messages(". ", filter(None, [doubt, says])))
+            raise _only_evidence_error(requested_file, file, doubt)
         if doubt:
             warn(phrase("CHÚ Ý: {doubt}", doubt=doubt))
         try:
@@ -212,6 +201,30 @@ def back_up(
             warn(phrase("cơ sở dữ liệu không cho ghi, nên trang đầu không biết có bản sao lưu này"))
     note_outcome(settings.data, "backup", f"{output.size} byte", good=True)
     return summary, output
+
+
+def _refuse_replacing_longer_backup(file: Path, owner: str, missing: str) -> None:
+    """Raise CannotRun if `file` has more events than the database, which lacks `missing`."""
+    last_in_file = _last_position_in(file)
+    if last_in_file > (recorded_event_count(owner) or 0):
+        raise CannotRun(
+            phrase(
+                "không thay {file}: tệp đó có đến sự kiện số {held}, mà sổ đang thiếu "
+                "{missing}. Hãy phục hồi từ tệp đó, hoặc sao lưu vào nơi khác",
+                file=file,
+                held=last_in_file,
+                missing=missing,
+            )
+        )
+
+
+def _only_evidence_error(requested_file: Path, file: Path, doubt: str | None) -> CannotRun:
+    """Return the error that `file` was written as evidence, and older backups must be kept."""
+    is_diverted = file != requested_file
+    not_replaced = phrase("không thay {file}, mà ", file=requested_file) if is_diverted else ""
+    outcome = phrase("{kept}đã ghi {file} làm chứng cứ", kept=not_replaced, file=file)
+    says = phrase("Vì vậy {done}. Đừng xóa bản sao lưu cũ nào", done=outcome)
+    return CannotRun(join_messages(". ", filter(None, [doubt, says])))
 
 
 def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
@@ -228,7 +241,7 @@ def _verify(settings: Settings, owner: str) -> tuple[str | None, bool]:
     return None, False
 
 
-def _events_in(file: Path) -> int:
+def _last_position_in(file: Path) -> int:
     """Return the last event position in a backup; 0 if the file is not a usable backup."""
     if file.is_file():
         with suppress(BackupUnusable), file.open("rb") as stream:
@@ -271,36 +284,41 @@ def restore_from(
     """Restore a ledger to the place that the settings name, and print what is left to do.
 
     With `asks` (an interactive terminal), prompt for what is missing and do those steps too.
+    With `check`, only check that the backup is intact.
     """
     with open_backup(file) as stream, ExitStack() as stack:
         backup = check_backup(stream)
         summary = backup.summary
-        migrations_of(summary)
+        migrations_of(summary)  # raises CannotRun if this release does not know its schema
         made_at = datetime.fromisoformat(summary.made_at)
         if check:
             last = summary.position
             say(tr("bản sao lưu nguyên vẹn: đến sự kiện số {n}, lúc {at}", n=last, at=made_at))
             return
-        settings = ask_place(settings) if asks else settings
-        keys, asks = keyring(settings), asks and not (complete or without_keys)
+        settings = ask_restore_location(settings) if asks else settings
+        keys = keyring(settings)
+        asks = asks and not (complete or without_keys)
         lacking = _describe_missing_keys(keys, backup)
-        waited_for_keys = bool(lacking) and summary.origin in {*map(origin_of, keys.known_apps())}
+        # This ledger's public key is here but private keys are not, as after `--without-keys`.
+        waited_for_keys = bool(lacking) and summary.origin in {
+            *map(origin_of, keys.known_app_keys())
+        }
         if asks and lacking and not saved_keys:
             saved_keys = ask_keys()
             without_keys = saved_keys is None
-        with keys_on_trial(keys):
-            if is_there(settings.data / LISTING):
+        with discarding_keys_if_refused(keys):
+            if path_exists(settings.data / LISTING):  # one of a host's several ledgers
                 _expect_same_ledger(settings.data.name, keys, summary)
             _bring_keys(saved_keys, keys, backup, without_keys=without_keys)
             if backup.is_dump:  # which does not name its log
                 with_origin = summary.model_copy(update={"origin": _origin(keys)})
                 backup = backup._replace(summary=with_origin)
             owner = stack.enter_context(owner_address(settings, restores=True))
-            place = LedgerPlace(owner, settings.data, keys.folder, settings.shared)
-            if not (
-                (asks or saved_keys)
-                and _is_restored(settings, owner, summary, waited_for_keys=waited_for_keys)
-            ):
+            place = LedgerLocation(owner, settings.data, keys.folder, settings.shared)
+            is_already_restored = (asks or saved_keys) and _is_restored(
+                settings, owner, summary, waited_for_keys=waited_for_keys
+            )
+            if not is_already_restored:
                 outcome = restore(
                     place, backup, complete=complete or summary.last, report=_progress
                 )
@@ -325,10 +343,12 @@ def _resume_after_restore(
     """Prepare a restored ledger for work; begin the successor log that it needs, or say how."""
     unfinished_task = prepare_restored(owner, settings)
     mark = restore_mark(first_log(settings))
-    keyless = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
-    behind = not unfinished_task and (mark or keyless or missing_events(settings, owner))
-    if behind and asks:
-        ask_to_go_on(settings, owner, made_at, lost_key=not has_keys)
+    lost_log_keys = not has_keys and lost_keys(settings, keyring(settings)) - {APP}
+    needs_successor_log = not unfinished_task and (
+        mark or lost_log_keys or missing_events(settings, owner)
+    )
+    if needs_successor_log and asks:
+        offer_successor_log(settings, owner, made_at, lost_key=not has_keys)
         return
     if mark:
         say(mark.says())
@@ -339,8 +359,9 @@ def _resume_after_restore(
         say(
             tr("Tìm được khóa thì chạy lại kèm --keys THƯ_MỤC. Lệnh sau chỉ dùng khi khóa mất hẳn.")
         )
-        say(next_command(settings, owner, AFTER_LOSS if behind else "keys recover"))
-    elif behind:
+        command = LOST_KEY_COMMAND if needs_successor_log else "keys recover"
+        say(next_command(settings, owner, command))
+    elif needs_successor_log:
         say(next_command(settings, owner))
     if not settings.database_url:
         say(how_to_open(settings, owner))
@@ -353,7 +374,7 @@ def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_k
     `without_keys` is not set.
     """
     folder = source / "keys" if source and (source / "keys").is_dir() else source
-    saved_keys = Keyring(folder, keys.given, keys.origin) if folder else keys
+    saved_keys = Keyring(folder, keys.from_environment, keys.origin) if folder else keys
     if (lacking := _describe_missing_keys(saved_keys, backup)) and not without_keys:
         raise KeyUnusable(
             phrase(
@@ -364,24 +385,29 @@ def _bring_keys(source: Path | None, keys: Keyring, backup: Backup, *, without_k
             )
         )
     is_nameless = backup.is_dump and not any(backup.signers.values())  # a later key may be ours
-    if _are_foreign(keys, backup) and not (is_nameless and without_keys):
-        raise _other_keys(keys)
-    if folder and _are_foreign(saved_keys, backup):
+    if _are_foreign_keys(keys, backup) and not (is_nameless and without_keys):
+        raise _foreign_keys_error(keys)
+    if folder and _are_foreign_keys(saved_keys, backup):
         say(tr("không dùng khóa trong {folder}: đó là khóa của sổ khác", folder=folder))
     elif folder:
         try:
             keys.copy_from(folder)
-        except Differs:
-            raise _other_keys(keys) from None
-    if not keys.known_apps():
-        keys.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-        apps = {k: f"{app.text()}\n".encode() for k, app in backup.signers.items() if app}
-        write_once({keys.folder / f"{APP}-{k}.vkey": vkey for k, vkey in apps.items()})
-        for key in (vkey.decode().strip() for vkey in apps.values()):
-            say(tr("khóa công khai lấy từ tệp này; hãy so với bản đã cất: {key}", key=key))
+        except FileDiffers:
+            raise _foreign_keys_error(keys) from None
+    if not keys.known_app_keys():
+        _store_public_keys_of_dump(keys, backup)
 
 
-def _other_keys(keys: Keyring) -> KeyUnusable:
+def _store_public_keys_of_dump(keys: Keyring, backup: Backup) -> None:
+    """Store a dump's application keys, and ask the user to compare them with the saved ones."""
+    keys.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+    vkeys = {key_id: f"{app.text()}\n".encode() for key_id, app in backup.signers.items() if app}
+    write_once({keys.folder / f"{APP}-{key_id}.vkey": vkey for key_id, vkey in vkeys.items()})
+    for key in (vkey.decode().strip() for vkey in vkeys.values()):
+        say(tr("khóa công khai lấy từ tệp này; hãy so với bản đã cất: {key}", key=key))
+
+
+def _foreign_keys_error(keys: Keyring) -> KeyUnusable:
     return KeyUnusable(
         phrase(
             "trong {folder} đã có khóa khác, và khóa không bao giờ bị ghi đè. Chưa phục hồi gì. "
@@ -392,9 +418,10 @@ def _other_keys(keys: Keyring) -> KeyUnusable:
     )
 
 
-def _are_foreign(keys: Keyring, backup: Backup) -> bool:
+def _are_foreign_keys(keys: Keyring, backup: Backup) -> bool:
     """Return whether there are application keys, and all are another ledger's."""
-    apps, origin = keys.known_apps(), backup.summary.origin
+    apps = keys.known_app_keys()
+    origin = backup.summary.origin
     origins = {origin, *(origin_of(app) for app in backup.signers.values() if app)}
     is_own = any(app.key_id.hex() in backup.signers or origin_of(app) in origins for app in apps)
     return bool(apps and (origin or backup.signers)) and not is_own
@@ -406,7 +433,7 @@ def _is_restored(
     """Return whether this backup is restored already, and only lacked keys or a new log."""
     mark = restore_mark(first_log(settings))
     is_same = mark.made_at == summary.made_at if mark else waited_for_keys
-    return is_same and recorded(owner) == summary.position
+    return is_same and recorded_event_count(owner) == summary.position
 
 
 def _say_restored(outcome: RestoreResult, position: int, made_at: datetime) -> None:
@@ -422,12 +449,12 @@ def _say_restored(outcome: RestoreResult, position: int, made_at: datetime) -> N
     )
     if any(outcome.erased):
         say(tr("phần vừa xóa lại còn trong tệp dữ liệu cho đến khi chạy «thidua erasure reapply»"))
-    if outcome.absent:
+    if outcome.absent_tables:
         say(
             tr(
                 "CHÚ Ý: tệp này không có các bảng {tables}, nên nội dung của chúng KHÔNG được phục "
                 "hồi. Có bản sao lưu đầy đủ thì hãy phục hồi bản đó vào nơi khác",
-                tables=", ".join(outcome.absent),
+                tables=", ".join(outcome.absent_tables),
             )
         )
     if outcome.rights_in_doubt:
@@ -470,7 +497,7 @@ def _ledger_closed(owner: str) -> Iterator[None]:
         raise
 
 
-def _reminder(summary: Summary, keys: Keyring) -> str:
+def _keys_reminder(summary: Summary, keys: Keyring) -> str:
     if not summary.keys:
         return phrase("Ở đây không có khóa ký nào; khóa ở máy khác phải được sao lưu riêng")
     names = ", ".join(f"{key.which}.key ({key.vkey.partition('+')[0]})" for key in summary.keys)
@@ -479,7 +506,7 @@ def _reminder(summary: Summary, keys: Keyring) -> str:
         "bản sao của các khóa đó ở nơi khác, tách khỏi bản sao lưu này",
         names=names,
     )
-    missing_files = [str(keys.file(key.which)) for key in _lacking(keys, summary)]
+    missing_files = [str(keys.file(key.which)) for key in _missing_keys(keys, summary)]
     warning = phrase(
         "{reminder}. CHÚ Ý: ở đây đang thiếu {files}", reminder=says, files=missing_files
     )
@@ -494,10 +521,11 @@ def _signing_keys(settings: Settings, owner: str, keys: Keyring) -> tuple[Public
     vkeys = {key.which: key.vkey for key in _present_keys(keys)}
     if (app := signing_app(owner, keys)) is not None:
         vkeys[APP] = app.text()
-    if is_there(policy_file(log_directory(settings))):  # otherwise they belong to another machine
+    # Without a policy file here, the keys of the log and the witness belong to another machine.
+    if path_exists(policy_file(log_directory(settings))):
         for kind in (LOG, WITNESS):
             file = keys.folder / f"{kind}.vkey"
-            if kind not in vkeys and is_there(file):
+            if kind not in vkeys and path_exists(file):
                 vkeys[kind] = file.read_text("utf-8").strip()
     order = (APP, LOG, WITNESS)
     return tuple(PublicKey(which=kind, vkey=vkeys[kind]) for kind in order if kind in vkeys)
@@ -513,7 +541,7 @@ def _present_keys(keys: Keyring) -> tuple[PublicKey, ...]:
 
 def _expect_same_ledger(name: str, keys: Keyring, summary: Summary) -> None:
     """Raise CannotRun if a backup is from another ledger than the one whose keys are here."""
-    origins = {origin_of(app) for app in keys.known_apps()}
+    origins = {origin_of(app) for app in keys.known_app_keys()}
     if origins and summary.origin and summary.origin not in origins:
         raise CannotRun(
             phrase(
@@ -534,8 +562,11 @@ def _describe_missing_keys(keys: Keyring, backup: Backup) -> str:
     The application's key may have been replaced since; the old one is stored next to the new one.
     """
     present_kinds = {key.which for key in _present_keys(keys)}
-    lacking = {k.which: "+".join(k.vkey.split("+")[:2]) for k in _lacking(keys, backup.summary)}
-    if backup.is_dump and (APP not in present_kinds or _are_foreign(keys, backup)):
+    lacking = {
+        key.which: "+".join(key.vkey.split("+")[:2])  # `name+id`, without the key's bytes
+        for key in _missing_keys(keys, backup.summary)
+    }
+    if backup.is_dump and (APP not in present_kinds or _are_foreign_keys(keys, backup)):
         lacking[APP] = ", ".join(sorted(backup.signers)) or phrase("ứng dụng")
     files = []
     for kind, name in lacking.items():
@@ -544,15 +575,15 @@ def _describe_missing_keys(keys: Keyring, backup: Backup) -> str:
     return join_messages(", ", files)
 
 
-def _lacking(keys: Keyring, summary: Summary) -> list[PublicKey]:
+def _missing_keys(keys: Keyring, summary: Summary) -> list[PublicKey]:
     """Return the keys that a ledger needs and that are missing here."""
     present_vkeys = {key.vkey for key in _present_keys(keys)}
-    present_vkeys |= {key.vkey for key in (*keys.former(), *keys.waiting())}
+    present_vkeys |= {key.vkey for key in (*keys.former_keys(), *keys.prepared_keys())}
     return [key for key in summary.keys if key.vkey not in present_vkeys]
 
 
 def _origin(keys: Keyring) -> str | None:
-    return next((origin_of(app) for app in keys.known_apps()), None)
+    return next((origin_of(app) for app in keys.known_app_keys()), None)
 
 
 @contextmanager
@@ -570,7 +601,7 @@ def _backup_output(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
 
 @contextmanager
 def open_backup(file: Path) -> Iterator[BinaryIO]:
-    """Yield a backup; if it comes through a pipe, it is stored first and checked to its end."""
+    """Yield a backup as a seekable file; for `-`, a temporary copy of standard input."""
     if file == PIPE:
         with tempfile.TemporaryFile(prefix="thidua-") as spool:
             shutil.copyfileobj(sys.stdin.buffer, spool, 1 << 20)
@@ -580,7 +611,10 @@ def open_backup(file: Path) -> Iterator[BinaryIO]:
         stream = file.open("rb")
     except OSError as error:
         raise CannotRun(
-            both(f"không đọc được {file}: {why(error)}", f"Cannot read {file}: {error.strerror}.")
+            both(
+                f"không đọc được {file}: {os_error_reason(error)}",
+                f"Cannot read {file}: {error.strerror}.",
+            )
         ) from None
     with stream:
         yield stream

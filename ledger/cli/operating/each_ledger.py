@@ -11,7 +11,7 @@ import typer
 
 from ledger.cli.console import complain, say
 from ledger.log.alarm import CannotRun
-from ledger.operations.health import Hanging, in_time
+from ledger.operations.health import DirectoryTimeout, with_directory_timeout
 from ledger.operations.hosting.adding import name_faults
 from ledger.operations.hosting.outcomes import Work, note_outcome
 from ledger.operations.hosting.register import (
@@ -21,7 +21,7 @@ from ledger.operations.hosting.register import (
     names_in,
     open_register,
 )
-from ledger.operations.troubles import trouble_of
+from ledger.operations.troubles import error_for_operator
 from ledger.settings import Settings
 
 Names = Annotated[list[str] | None, typer.Argument(metavar="TÊN", help="Bỏ trống: mọi sổ.")]
@@ -32,7 +32,7 @@ def existing_register() -> Iterator[Register]:
     """Yield the register. Raises CannotRun if it is empty, as with a wrong or unmounted path."""
     service = Settings()
     directory = directory_of(service)
-    if not in_time(directory, Register(service, "").names):
+    if not with_directory_timeout(directory, Register(service, "").names):
         raise CannotRun(f"chưa có sổ nào trong {directory}: lập sổ bằng «thidua ledgers add TÊN»")
     if service.database_url is None and not (directory / EMBEDDED).exists():
         raise CannotRun(f"thiếu DATABASE_URL, địa chỉ máy chủ PostgreSQL của các sổ ở {directory}")
@@ -54,7 +54,7 @@ def register_for(name: str, host: str | None) -> Iterator[Register]:
 
 @contextmanager
 def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
-    """Store an error that stops the whole job as each ledger's failed outcome, and re-raise.
+    """Store an error that stops the whole job as each chosen ledger's outcome; re-raise.
 
     The job usually runs under cron, where nobody reads its output.
     """
@@ -62,11 +62,11 @@ def noting_failure(work: Work, names: list[str] | None) -> Iterator[None]:
     directory = directory_of(service)
     try:
         yield
-    except typer.Exit, BrokenPipeError, Hanging:
+    except typer.Exit, BrokenPipeError, DirectoryTimeout:
         raise
     except Exception as error:
         all_names = names_in(directory)
-        says = service.without_secrets(trouble_of(error))
+        says = service.without_secrets(error_for_operator(error))
         if {*(names or ())} <= {*all_names}:  # a mistyped name is no failure of the others
             for name in names or all_names:
                 note_outcome(directory / name, work, says, good=False)
@@ -81,7 +81,7 @@ def chosen_names(register: Register, names: list[str] | None) -> list[str]:
     return list(dict.fromkeys(names or all_names))
 
 
-def for_each(
+def run_for_each_ledger(
     register: Register,
     names: list[str],
     job: Callable[[Settings], tuple[bool, str]],
@@ -98,16 +98,16 @@ def for_each(
             settings = register.settings_of(name)
             good, says = job(settings)
         except Exception as error:  # noqa: BLE001 — one damaged ledger must not stop the others
-            good, says = False, settings.without_secrets(trouble_of(error))
+            good, says = False, settings.without_secrets(error_for_operator(error))
             if work:
                 note_outcome(register.directory / name, work, says, good=False)
         say(f"[{number}/{len(names)}] {name}: {'' if good else 'LỖI: '}{says}")
         if not good:
             failures.append(name)
-    sum_up(names, failures)
+    report_failures(names, failures)
 
 
-def sum_up(names: list[str], failures: list[str]) -> None:
+def report_failures(names: list[str], failures: list[str]) -> None:
     """Say which ledgers failed, and exit with 1 if any did."""
     if failures:
         complain(f"{len(failures)} trong {len(names)} sổ có lỗi: {', '.join(failures)}")

@@ -3,9 +3,9 @@
 from ledger import demo
 from ledger.accounts import person_choice
 from ledger.kernel.bilingual import both
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.ledger import Ledger
-from ledger.operations.first_start.first_sign_in import locked_out, renew_address
+from ledger.operations.first_start.first_sign_in import locked_out_admins, renew_address
 from ledger.operations.hosting.listing import LISTING
 from ledger.settings import Settings
 
@@ -26,12 +26,12 @@ def address_lines(ledger: Ledger, settings: Settings) -> list[str]:
 
 def how_to_sign_in(ledger: Ledger, settings: Settings) -> list[str]:
     """Return the line on how the administrator first signs in; none if somebody can already."""
-    admins = [] if _is_open_demo(ledger, settings) else locked_out(ledger)
+    admins = [] if _is_open_demo(ledger, settings) else locked_out_admins(ledger)
     if not admins:
         return []
     person, body = admins[0].person, admins[0].body
     invite = f"account invite {person} --as {person}:{body}:ADMIN"
-    if is_there(settings.data / LISTING):  # a service of many ledgers prints no addresses
+    if path_exists(settings.data / LISTING):  # a service of many ledgers prints no addresses
         command = f"«thidua --ledger {settings.data.name} {invite}»"
         vietnamese, english = f"Lệnh {command}", command
     else:
@@ -46,4 +46,6 @@ def how_to_sign_in(ledger: Ledger, settings: Settings) -> list[str]:
 
 
 def _is_open_demo(ledger: Ledger, settings: Settings) -> bool:
-    return demo.demo_only(ledger) and (settings.demo or not person_choice.has_ended(ledger))
+    return demo.has_only_demo_data(ledger) and (
+        settings.demo or not person_choice.has_ended(ledger)
+    )

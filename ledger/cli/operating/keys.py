@@ -1,4 +1,12 @@
-"""Commands for the signing keys: create them, print public keys, replace the application's key."""
+"""Commands for the signing keys: create them, print public keys, replace the application's key.
+
+The application's key signs events, the log's key signs checkpoints of the transparency log, and the
+local witness's key cosigns those. A `vkey` is a public key. The help texts are in Vietnamese.
+
+`prepare` creates the next application key, to be announced through the running service. `replace`
+has the old key sign the announcement of the new one, then swaps them. If the old key is lost,
+`recover` has a new one announce itself, using the rights of the database's owner.
+"""
 
 from contextlib import closing
 from enum import StrEnum
@@ -11,8 +19,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.administering.log import recover
 from ledger.acts.submitting import put
 from ledger.cli.console import complain, say, tr
-from ledger.cli.opening import As, actor, recording
-from ledger.cli.operating.restore_dialogue import AFTER_LOSS, next_command
+from ledger.cli.opening import As, parse_actor, recording_ledger
+from ledger.cli.operating.restore_dialogue import LOST_KEY_COMMAND, next_command
 from ledger.english.phrases import phrase
 from ledger.kernel.chosen_language import message_of
 from ledger.kernel.values import DocumentRef
@@ -25,12 +33,12 @@ from ledger.operations.bootstrap import (
     log_key,
     open_ledger,
     refuse_missing_owner,
-    refuse_stranger,
+    refuse_unaccepted_key,
 )
-from ledger.operations.bootstrap.keys import keys_on_trial
+from ledger.operations.bootstrap.keys import discarding_keys_if_refused
 from ledger.operations.bootstrap.log import refuse_behind
-from ledger.operations.successor_log import lost_keys, replace_lost
-from ledger.proofs.signing.keys import APP, LOG, NEXT, WITNESS, AppKey, KeyMissing
+from ledger.operations.successor_log import lost_keys, replace_lost_keys
+from ledger.proofs.signing.keys import APP, LOG, NEXT_KEY_STEM, WITNESS, AppKey, KeyMissing
 from ledger.settings import Settings
 
 _keys = typer.Typer(
@@ -39,7 +47,7 @@ _keys = typer.Typer(
 )
 
 
-class Which(StrEnum):
+class KeyKind(StrEnum):
     """One of the three keys."""
 
     APP = APP
@@ -54,15 +62,17 @@ app.add_typer(_keys, name="keys")
 @_keys.command("new")
 def new_command(
     which: Annotated[
-        list[Which] | None,
+        list[KeyKind] | None,
         typer.Argument(metavar="app|log|witness", help="Bỏ trống: cả ba."),
     ] = None,
 ) -> None:
     """Tạo những khóa còn thiếu (THIDUA_KEYS, THIDUA_ORIGIN); không bao giờ ghi đè khóa đã có."""
-    settings, kinds = Settings(), {kind.value for kind in which or Which}
-    if APP in kinds.intersection(keyring(settings).missing()):
+    settings = Settings()
+    kinds = {kind.value for kind in which or KeyKind}
+    creates_app_key = APP in kinds.intersection(keyring(settings).missing_roles())
+    if creates_app_key:
         refuse_missing_owner(settings)
-        refuse_stranger(settings, keyring(settings))
+        refuse_unaccepted_key(settings, keyring(settings))
     new_files = keyring(settings).make(*kinds)
     for file in new_files:
         say(tr("đã tạo {file}", file=file))
@@ -85,7 +95,7 @@ def show_command() -> None:
             complain(message_of(missing))
 
 
-Grounds = Annotated[str, typer.Option("--reason", help="Vì sao thay.")]
+ReasonOption = Annotated[str, typer.Option("--reason", help="Vì sao thay.")]
 Paper = Annotated[str, typer.Option("--document", help="Theo văn bản nào, như in trên đó.")]
 
 
@@ -97,22 +107,22 @@ def prepare_command() -> None:
 
 
 @_keys.command("replace")
-def replace_command(who: As, reason: Grounds, document: Paper) -> None:
+def replace_command(who: As, reason: ReasonOption, document: Paper) -> None:
     """Thay khóa ứng dụng: khóa cũ ký việc công bố khóa mới, rồi khóa mới vào chỗ khóa cũ.
 
     Dịch vụ đang chạy tự dùng khóa mới nếu chung thư mục khóa; nơi khác phải được đặt khóa mới.
     """
     settings = Settings()
     keys = keyring(settings)
-    with recording() as ledger:
+    with recording_ledger() as ledger:
         current_key = ledger.journal.app_key()
         new = keys.prepare()
         if current_key != new.vkey:  # otherwise it was announced before a crash
             action = ACTIONS["app-key.replace"]
             body = action.body(app=new.vkey, document=DocumentRef(printed=document), reason=reason)
-            receipt = put(ledger, action.name, {}, body, by=actor(who, ledger))
+            receipt = put(ledger, action.name, {}, body, by=parse_actor(who, ledger))
             say(receipt.events[-1].facts.words())
-        else:
+        else:  # say that this run only puts the announced key in place
             say(
                 tr(
                     "khóa {key} đã công bố từ trước và đang ký: lần này không thay khóa nào, chỉ "
@@ -121,12 +131,12 @@ def replace_command(who: As, reason: Grounds, document: Paper) -> None:
                     key=new.k,
                 )
             )
-    keys.take_over()
+    keys.promote_prepared()
     _say_whom_to_notify(settings, new)
 
 
 @_keys.command("recover")
-def recover_command(who: As, reason: Grounds, document: Paper) -> None:
+def recover_command(who: As, reason: ReasonOption, document: Paper) -> None:
     """Khóa ứng dụng đã mất hẳn: khóa mới tự công bố qua quyền chủ cơ sở dữ liệu.
 
     Mọi lần kiểm chứng về sau đều nói việc này. Dịch vụ còn chạy thì còn giữ khóa trong bộ nhớ: hãy
@@ -137,19 +147,20 @@ def recover_command(who: As, reason: Grounds, document: Paper) -> None:
     paper = DocumentRef(printed=document)
     with addresses(settings, there=True) as urls:
         lost_kinds = lost_keys(settings, keys)
-        mark = restore_mark(first_log(settings))
-        if APP not in lost_kinds and not mark:
-            refuse_behind(settings, urls.service, keys)
-        if mark or LOG in lost_kinds or lost_kinds == {WITNESS}:
-            command = next_command(settings, urls.owner, AFTER_LOSS)
+        may_lack_events = restore_mark(first_log(settings))  # set when a backup is restored
+        if APP not in lost_kinds and not may_lack_events:
+            refuse_behind(settings, urls.service, keys)  # if it lacks events that the log has
+        needs_new_log = may_lack_events or LOG in lost_kinds or lost_kinds == {WITNESS}
+        if needs_new_log:  # record nothing, and name the command that also begins a new log
+            command = next_command(settings, urls.owner, LOST_KEY_COMMAND)
             raise CannotRun(
                 phrase("Chưa ghi gì: sổ này cần cả nhật ký mới. {command}", command=command)
             )
         with closing(open_ledger(urls.owner, None, pool=1)) as ledger:
-            admin = actor(who, ledger)
-        with keys_on_trial(keys):
-            replace_lost(keys, lost_kinds & {APP})
-            with recording(as_owner=True, recovers=True) as ledger:
+            admin = parse_actor(who, ledger)
+        with discarding_keys_if_refused(keys):
+            replace_lost_keys(keys, lost_kinds & {APP})
+            with recording_ledger(as_owner=True, recovers=True) as ledger:
                 receipt = recover(ledger, admin, reason, paper)
     say(receipt.events[-1].facts.words())
     keys.publish_app()
@@ -157,13 +168,16 @@ def recover_command(who: As, reason: Grounds, document: Paper) -> None:
 
 
 def _say_whom_to_notify(settings: Settings, new: AppKey) -> None:
-    """Print who must be informed of the new key, and how."""
-    if APP in keyring(settings).given:
+    """Print what to do with the new key: back it up, and give it to verifiers and the log's host.
+
+    If the key is set by an environment variable, that must be changed first. `new.k` is its id.
+    """
+    if APP in keyring(settings).from_environment:
         say(
             tr(
                 "khóa đang được đặt bằng biến THIDUA_APP_KEY: hãy thay biến đó bằng dòng trong "
                 "{file}.key rồi khởi động lại dịch vụ",
-                file=keyring(settings).folder / NEXT,
+                file=keyring(settings).folder / NEXT_KEY_STEM,
             )
         )
     say(

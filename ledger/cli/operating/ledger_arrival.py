@@ -16,15 +16,15 @@ from ledger.log.guard import LedgerBehind
 from ledger.log.restored import restore_mark
 from ledger.operations.bootstrap import first_log, keyring
 from ledger.operations.bootstrap.log import missing_events, refuse_behind
-from ledger.operations.database_checks import recorded
+from ledger.operations.database_checks import recorded_event_count
 from ledger.operations.hosting.adding import add_ledger
-from ledger.operations.hosting.inheriting import VARIABLES
+from ledger.operations.hosting.ledger_settings import VARIABLES
 from ledger.operations.hosting.listing import LISTING
-from ledger.operations.hosting.moving import bring_keys, database_again
-from ledger.operations.hosting.oversight import admit
+from ledger.operations.hosting.moving import bring_keys, with_database_recreated
 from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.shared_services import admit_to_reports
 from ledger.operations.hosting.state import state_of
-from ledger.operations.troubles import trouble_of
+from ledger.operations.troubles import error_for_operator
 from ledger.proofs.signing.keys import KeyUnusable
 from ledger.settings import Settings
 
@@ -60,8 +60,8 @@ def restore_ledger(
         )
     else:
         expect_as_listed(register, name, host, own_settings or {})
-        with database_again(register, name) as settings:
-            if recorded(str(settings.database_url)):
+        with with_database_recreated(register, name) as settings:
+            if recorded_event_count(str(settings.database_url)):
                 raise CannotRun(
                     f"sổ «{name}» còn cơ sở dữ liệu, và không bao giờ bị phục hồi đè lên. Chưa ghi "
                     "gì; nếu nó đã hỏng, hãy đổi tên nó rồi chạy lại: ALTER DATABASE "
@@ -69,16 +69,16 @@ def restore_ledger(
                 )
             restore(settings)
     settings = register.settings_of(name)
-    way_on = (
+    reopening_hint = (
         f"Sổ «{name}» chỉ mở lại sau lệnh «thidua --ledger {name} log succeed --as "
         "NGƯỜI:CƠ_QUAN:ADMIN --reason LÝ_DO --document VĂN_BẢN»"
     )
     if missing := missing_events(settings, str(settings.database_url)):
-        admit_new(register, name)
+        admit_to_reporting(register, name)
         state_of(register, name)  # so that a running service watches it
-        raise LedgerBehind(f"đã phục hồi, nhưng thiếu {missing}. {way_on}")
+        raise LedgerBehind(f"đã phục hồi, nhưng thiếu {missing}. {reopening_hint}")
     if restore_mark(first_log(settings)):
-        say(way_on)
+        say(reopening_hint)
     elif not without_keys:  # a witness elsewhere may know more than the files here
         refuse_behind(settings, str(settings.database_url), keyring(settings))
 
@@ -100,25 +100,26 @@ def expect_as_listed(
 ) -> None:
     """Raise CannotRun if a host or a setting is not the one in the ledger's listing."""
     listing = register.listing(name)
-    if (host and host.lower() != listing.host) or not own_settings.items() <= listing.own.items():
+    if (
+        host and host.lower() != listing.host
+    ) or not own_settings.items() <= listing.own_settings.items():
         raise CannotRun(
             f"đã có sổ «{name}» tại {listing.host}; muốn đổi tên miền hay thiết lập của nó thì sửa "
             f"tệp {register.directory / name / LISTING}"
         )
 
 
-def admit_new(register: Register, name: str) -> None:
+def admit_to_reporting(register: Register, name: str) -> None:
     """Give a ledger access to the shared reporting database, if any; on failure only warn."""
     reporting_ledgers = [
-        each.name for each in register.listings() if each.own.get(VARIABLES["reports_url"])
+        each.name for each in register.listings() if each.own_settings.get(VARIABLES["reports_url"])
     ]
-    if register.service.reports_owner_url is not None or (
-        reporting_ledgers and name not in reporting_ledgers
-    ):
+    only_others_report = bool(reporting_ledgers) and name not in reporting_ledgers
+    if register.service.reports_owner_url is not None or only_others_report:
         try:
-            say(f"Sổ «{name}» {admit(register, name)}.")
+            say(f"Sổ «{name}» {admit_to_reports(register, name)}.")
         except (CannotRun, ServerUnavailable, *DATABASE_AWAY) as error:
-            reason = register.service.without_secrets(trouble_of(error))
+            reason = register.service.without_secrets(error_for_operator(error))
             complain(
                 f"chưa vào được kho báo cáo ({reason}): hãy chạy «thidua ledgers reports {name}»"
             )

@@ -1,4 +1,8 @@
-"""The commands of `thidua ledgers` that back up, verify and restore many ledgers."""
+"""The commands of `thidua ledgers` that back up, verify and restore many ledgers.
+
+The «register» is the directory of all hosted ledgers; each has a «listing», its own settings.
+Backups omit the signing keys, because whoever has both can re-sign a ledger.
+"""
 
 from pathlib import Path
 from shlex import quote
@@ -13,28 +17,28 @@ from ledger.cli.operating.each_ledger import (
     Names,
     chosen_names,
     existing_register,
-    for_each,
     noting_failure,
     register_for,
-    sum_up,
+    report_failures,
+    run_for_each_ledger,
 )
-from ledger.cli.operating.ledger_arrival import admit_new, restore_ledger
+from ledger.cli.operating.ledger_arrival import admit_to_reporting, restore_ledger
 from ledger.cli.verifying import note_verdict
 from ledger.kernel import durable
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import addresses, log_view
 from ledger.operations.bootstrap.verdicts import verify_and_note
 from ledger.operations.bootstrap.verification_request import verification_request
-from ledger.operations.database_checks import recorded
+from ledger.operations.database_checks import recorded_event_count
 from ledger.operations.health import ServicePart
 from ledger.operations.hosting.adding import has_database
-from ledger.operations.hosting.inheriting import APPOINTMENT
+from ledger.operations.hosting.ledger_settings import WITNESS_FILE
 from ledger.operations.hosting.listing import LISTING, NAME, REMOVED, read_listing
 from ledger.operations.hosting.outcomes import forget_failure
 from ledger.operations.hosting.register import Register, directory_of, names_in
 from ledger.operations.hosting.saved_keys import note_saved, retire_copy, save_keys
 from ledger.operations.hosting.state import state_of
-from ledger.operations.troubles import trouble_of
+from ledger.operations.troubles import error_for_operator
 from ledger.settings import Settings
 
 commands = typer.Typer()
@@ -67,7 +71,7 @@ def backup_command(
         expect_writable(folder / "file")
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         say("Khóa ký KHÔNG nằm trong các tệp này; hãy cất riêng bằng «thidua ledgers save-keys».")
-        for_each(register, ledger_names, backup, "backup")
+        run_for_each_ledger(register, ledger_names, backup, "backup")
 
 
 @commands.command("verify")
@@ -84,7 +88,7 @@ def verify_command(names: Names = None) -> None:
         return good, f"{result.events} sự kiện; {says}"
 
     with noting_failure("verification", names), existing_register() as register:
-        for_each(register, chosen_names(register, names), verify, "verification")
+        run_for_each_ledger(register, chosen_names(register, names), verify, "verification")
 
 
 @commands.command("save-keys")
@@ -94,7 +98,7 @@ def save_keys_command(
     """Cất khóa ký và thiết lập riêng của mọi sổ; không xóa khóa nào đã cất."""
 
     def save(settings: Settings) -> tuple[bool, str]:
-        if cause := state_of(register, settings.data.name).unwell.get(ServicePart.KEYS):
+        if cause := state_of(register, settings.data.name).faults_by_part.get(ServicePart.KEYS):
             return False, f"{cause}. Bản đã cất được giữ nguyên"
         save_keys(settings, folder / settings.data.name)
         return True, "đã cất khóa ký và thiết lập"
@@ -110,11 +114,11 @@ def save_keys_command(
             raise CannotRun(f"{folder} có bản sao lưu; ai có cả khóa thì ký lại được cả sổ")
         if folder.stat().st_dev == ledgers.stat().st_dev:
             say(f"CHÚ Ý: {folder} ở cùng đĩa với các sổ; hãy chuyển nó ra khỏi máy này.")
-        if (witness := ledgers / APPOINTMENT).exists():
-            durable.replace(folder / APPOINTMENT, witness.read_bytes(), mode=0o600)
+        if (witness := ledgers / WITNESS_FILE).exists():
+            durable.replace(folder / WITNESS_FILE, witness.read_bytes(), mode=0o600)
         for removal_mark in ledgers.glob(f"*/{REMOVED}"):
             retire_copy(folder / removal_mark.parent.name)
-        for_each(register, register.names(), save)
+        run_for_each_ledger(register, register.names(), save)
 
 
 @commands.command("restore-all")
@@ -141,33 +145,37 @@ def restore_all_command(
     if keys and (keys / LISTING).exists():
         parent = quote(str(keys.resolve().parent))
         raise CannotRun(f"{keys} chỉ có khóa của một sổ: hãy ghi --keys {parent}")
-    names, failures = sorted({*backed_up, *names_in(ledgers), *names_in(keys or ledgers)}), []
+    names = sorted({*backed_up, *names_in(ledgers), *names_in(keys or ledgers)})
+    failures = []
     with register_for(names[0], None) as register:
-        if keys and (keys / APPOINTMENT).exists() and not register.names():
-            durable.replace(ledgers / APPOINTMENT, (keys / APPOINTMENT).read_bytes(), mode=0o600)
+        if keys and (keys / WITNESS_FILE).exists() and not register.names():
+            durable.replace(ledgers / WITNESS_FILE, (keys / WITNESS_FILE).read_bytes(), mode=0o600)
         for number, name in enumerate(names, 1):
             say(f"[{number}/{len(names)}] {name}")
             try:
                 _restore_if_lost(register, name, folder / f"{name}.backup", keys, complete=complete)
             except Exception as error:  # noqa: BLE001 — one damaged ledger must not stop the others
-                say(f"LỖI: {register.service.without_secrets(trouble_of(error))}")
+                say(f"LỖI: {register.service.without_secrets(error_for_operator(error))}")
                 failures.append(name)
-    sum_up(names, failures)
+    report_failures(names, failures)
 
 
 def _restore_if_lost(
     register: Register, name: str, file: Path, keys: Path | None, *, complete: bool
 ) -> None:
-    """Restore a ledger, unless its database still exists or it was removed from the register.
+    """Restore a ledger, unless its database has events or it was removed from the register.
 
-    Raises CannotRun if its backup or keys are missing, or it has faults afterwards.
+    An empty database without a backup is left alone too. Raises CannotRun if a needed backup or
+    keys are missing, or the ledger has faults afterwards.
     """
     is_listed = name in register.names()
     if not is_listed and (register.directory / name / REMOVED).exists():
         say("đã ra khỏi danh sách, nên không phục hồi")
         return
     is_here = is_listed and has_database(register.server, register.listing(name).database)
-    if is_here and (not file.exists() or recorded(str(register.settings_of(name).database_url))):
+    if is_here and (
+        not file.exists() or recorded_event_count(str(register.settings_of(name).database_url))
+    ):
         say("cơ sở dữ liệu còn đó, nên giữ nguyên")
     elif not file.exists():
         first = f"«thidua ledgers remove {name} --anyway» rồi " if is_listed else ""
@@ -183,10 +191,10 @@ def _restore_if_lost(
         listing = read_listing(copy)
         restore_ledger(
             register, name, file, keys=copy / "keys", host=listing.host,
-            own_settings={**listing.own},
+            own_settings={**listing.own_settings},
             complete=complete,
         )  # fmt: skip
         note_saved(register.settings_of(name), copy)
-        admit_new(register, name)
+        admit_to_reporting(register, name)
     if faults := state_of(register, name).faults:
         raise CannotRun("; ".join(faults))

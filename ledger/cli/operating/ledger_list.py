@@ -10,10 +10,10 @@ from ledger.cli.operating.each_ledger import (
     Names,
     chosen_names,
     existing_register,
-    sum_up,
+    report_failures,
 )
 from ledger.kernel.values import viet_moment
-from ledger.operations.hosting.needs import REMEDIES, needs_of
+from ledger.operations.hosting.operator_tasks import REMEDIES, needs_of
 from ledger.operations.hosting.outcomes import LastRun
 from ledger.operations.hosting.state import STAGES, LedgerState, states_of
 
@@ -24,17 +24,18 @@ commands = typer.Typer()
 def list_command(names: Names = None) -> None:
     """Liệt kê các sổ: tình trạng, lần sao lưu, kiểm chứng và làm chứng gần nhất."""
     with existing_register() as register:
-        ledger_names, failures = chosen_names(register, names), []
+        ledger_names = chosen_names(register, names)
+        failures = []
         for state in states_of(register, ledger_names):
             say("\n    ".join(_lines(state)))
             needs = [*needs_of(state, datetime.now(UTC))]
             for need in needs:
-                if not (remedy := REMEDIES[need.kind]).grave:
+                if not (remedy := REMEDIES[need.kind]).is_grave:
                     cause = f": {need.says}" if need.kind == "REPORTS_STALE" else ""
                     say(f"    CHÚ Ý: {remedy.says}{cause}")
-            if any(REMEDIES[need.kind].grave for need in needs):
+            if any(REMEDIES[need.kind].is_grave for need in needs):
                 failures.append(state.name)
-    sum_up(ledger_names, failures)
+    report_failures(ledger_names, failures)
 
 
 def _lines(state: LedgerState) -> Iterator[str]:

@@ -12,11 +12,11 @@ from ledger.cli.operating.each_ledger import (
     Names,
     chosen_names,
     existing_register,
-    for_each,
     register_for,
+    run_for_each_ledger,
 )
 from ledger.cli.operating.ledger_arrival import (
-    admit_new,
+    admit_to_reporting,
     expect_as_listed,
     restore_ledger,
 )
@@ -27,11 +27,15 @@ from ledger.operations.bootstrap import ensure_read_models, keyring, owner_addre
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.first_start.address import new_address
 from ledger.operations.hosting.adding import add_ledger
-from ledger.operations.hosting.inheriting import shared_secrets
+from ledger.operations.hosting.ledger_settings import shared_secrets
 from ledger.operations.hosting.listing import LISTING, REMOVED
 from ledger.operations.hosting.moving import remove_ledger
-from ledger.operations.hosting.oversight import admit, appoint, have_witnessed
 from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.shared_services import (
+    add_witness_to_log,
+    admit_to_reports,
+    appoint_witness,
+)
 from ledger.operations.hosting.state import STAGES, state_of
 from ledger.settings import Settings
 
@@ -45,7 +49,7 @@ Host = Annotated[
     str | None,
     typer.Option(metavar="TÊN_MIỀN", help="Bỏ trống: TÊN, rồi tên miền trong THIDUA_PUBLIC_URL."),
 ]
-Own = Annotated[
+OwnSettingsOption = Annotated[
     list[str] | None,
     typer.Option("--set", metavar="BIẾN=GIÁ_TRỊ", help="Thiết lập riêng, như THIDUA_MAIL_FROM=…"),
 ]
@@ -54,7 +58,7 @@ app.add_typer(ledgers, name="ledgers")
 
 
 @ledgers.command("add")
-def add_command(name: Name, host: Host = None, own: Own = None) -> None:
+def add_command(name: Name, host: Host = None, own: OwnSettingsOption = None) -> None:
     """Lập một sổ mới và in địa chỉ dùng một lần cho người quản trị đầu tiên của nó.
 
     Chạy lại khi sổ còn trống thì in địa chỉ mới; địa chỉ cũ hết dùng được.
@@ -77,7 +81,7 @@ def add_command(name: Name, host: Host = None, own: Own = None) -> None:
             f"cho ai khác:\n\n    {settings.address}{new_address(settings.data)}\n"
         )
         _say_what_to_keep(register, name)
-        admit_new(register, name)
+        admit_to_reporting(register, name)
 
 
 def _parse_own_settings(options: list[str] | None) -> dict[str, str]:
@@ -109,7 +113,7 @@ def migrate_command(names: Names = None) -> None:
         return True, f"đã chạy {', '.join(ran)}" if ran else "đã ở cấu trúc mới nhất"
 
     with existing_register() as register:
-        for_each(register, chosen_names(register, names), migrate)
+        run_for_each_ledger(register, chosen_names(register, names), migrate)
 
 
 @ledgers.command("witness")
@@ -124,10 +128,12 @@ def witness_command(
     """Đặt một nhân chứng cho mọi sổ, kể cả các sổ lập sau; không phải khởi động lại dịch vụ."""
     appointment = Appointment.parse(content_of(invitation), str(invitation))
     with existing_register() as register:
-        appoint(register, appointment)
+        appoint_witness(register, appointment)
         relation = "độc lập với" if appointment.independent else "cũng là"
         say(f"Nhân chứng của {appointment.called}; các trang ghi đó {relation} nơi vận hành sổ.")
-        for_each(register, register.names(), lambda settings: (True, have_witnessed(settings)))
+        run_for_each_ledger(
+            register, register.names(), lambda settings: (True, add_witness_to_log(settings))
+        )
 
 
 @ledgers.command("reports")
@@ -136,8 +142,10 @@ def reports_command(names: Names = None) -> None:
     with existing_register() as register:
         if register.service.reports_owner_url is None:
             raise CannotRun(NO_OWNER)
-        for_each(
-            register, chosen_names(register, names), lambda s: (True, admit(register, s.data.name))
+        run_for_each_ledger(
+            register,
+            chosen_names(register, names),
+            lambda s: (True, admit_to_reports(register, s.data.name)),
         )
 
 
@@ -152,7 +160,7 @@ def restore_command(
         ),
     ] = None,
     host: Host = None,
-    own: Own = None,
+    own: OwnSettingsOption = None,
     complete: Complete = False,
     without_keys: WithoutKeys = False,
 ) -> None:
@@ -171,7 +179,7 @@ def restore_command(
         )
         say(f"Sổ «{name}» ở địa chỉ {register.settings_of(name).address}")
         _say_what_to_keep(register, name)
-        admit_new(register, name)
+        admit_to_reporting(register, name)
 
 
 @ledgers.command("remove")

@@ -23,20 +23,20 @@ from ledger.acts.administering.log import administrators
 from ledger.acts.submitting import put
 from ledger.audit.verification import verify_ledger
 from ledger.cli.console import complain, say, tr
-from ledger.cli.opening import As, actor, recording
+from ledger.cli.opening import As, parse_actor, recording_ledger
 from ledger.cli.progress_bar import progress_bar
 from ledger.english.phrases import phrase
 from ledger.journal.server.embedded import running_at
 from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.log.advice import TROUBLES
 from ledger.log.alarm import Alarm, CannotRun
-from ledger.log.appointment import appointed_at, release
+from ledger.log.appointment import appointed_witness_address, remove_appointed_witness
 from ledger.log.entry_checks import connect_to_journal
 from ledger.log.home import move_home
-from ledger.log.integrator import Elsewhere
+from ledger.log.integrator import IntegratorBusy
 from ledger.log.rebuilding import rebuild
 from ledger.log.signer import SignerAway, SignerRefuses, SignerStateLost
-from ledger.log.succession import name_of
+from ledger.log.succession import log_name_of
 from ledger.log.view import LogView
 from ledger.operations.bootstrap import (
     addresses,
@@ -52,12 +52,12 @@ from ledger.operations.bootstrap import (
 from ledger.operations.bootstrap import remote_signer as elsewhere
 from ledger.operations.bootstrap.opening import configured
 from ledger.operations.bootstrap.verification_request import verification_request
-from ledger.operations.health import LedgerHealth, ServicePart, in_time
+from ledger.operations.health import LedgerHealth, ServicePart, with_directory_timeout
 from ledger.operations.probes import LATE_SECONDS, ROOM_BYTES, full_disk, why_clock_wrong
-from ledger.operations.successor_log import adopt, succeed
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.operations.successor_log import adopt_successor_log, begin_successor_log
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from ledger.proofs.signing.promises import last_promised
-from ledger.questions.inspecting.proof import doubted_by
+from ledger.questions.inspecting.proof import doubt_declared_at
 from ledger.settings import Settings
 
 AsAdmin = Annotated[str | None, typer.Option("--as", help="Người làm: NGƯỜI:CƠ_QUAN:ADMIN.")]
@@ -79,8 +79,10 @@ app.add_typer(log_app, name="log")
 @log_app.command("begin")
 def begin_command(who: As) -> None:
     """Ký mục cho mọi sự kiện ghi từ trước khi có mục ký; chỉ cần một lần, sau khi nâng cấp."""
-    with recording() as ledger:
-        receipt = put(ledger, "log.begin", {}, ACTIONS["log.begin"].body(), by=actor(who, ledger))
+    with recording_ledger() as ledger:
+        receipt = put(
+            ledger, "log.begin", {}, ACTIONS["log.begin"].body(), by=parse_actor(who, ledger)
+        )
     say(receipt.events[0].facts.words())
 
 
@@ -117,7 +119,7 @@ def succeed_command(
     keys = keyring(settings)
     with addresses(settings, there=True) as urls:
         if who is None:
-            new_log = adopt(settings, urls, keys, log)
+            new_log = adopt_successor_log(settings, urls, keys, log)
             say(
                 tr("đã lập nhật ký {log}", log=new_log)
                 if new_log
@@ -125,8 +127,8 @@ def succeed_command(
             )
         else:
             with closing(open_ledger(urls.service, None, pool=1)) as ledger:
-                admin = actor(who, ledger)
-            receipt = succeed(
+                admin = parse_actor(who, ledger)
+            receipt = begin_successor_log(
                 settings, urls, keys,
                 by=admin, reason=reason,
                 document=DocumentRef(printed=document) if document else None,
@@ -147,7 +149,7 @@ def say_new_key(settings: Settings, *, lost_key: bool = False) -> None:
                 folder=folder,
             )
         )
-    if name_of(log_directory(settings)) and (policy := log_view(settings).policy()):
+    if log_name_of(log_directory(settings)) and (policy := log_view(settings).policy()):
         say(_TELL_WITNESSES)
         say(f"log {policy.logs[-1].text()}")
         if settings.witness is not None:
@@ -175,17 +177,18 @@ def clock_command(
         if ruled_out := verify_ledger(request).mistimed:
             says = f"Sự kiện số {ruled_out[0]} đến số {ruled_out[-1]} mang giờ trái với giờ đã ký."
             say(says)
-            first, last = (first, last) if first or last else (ruled_out[0], ruled_out[-1])
+            if not (first or last):
+                first, last = ruled_out[0], ruled_out[-1]
         if who is None or sys.stdin.isatty():
             _say_clocks(settings, asks=who is None)
         if who is None:
             return
         if sys.stdin.isatty() and input("Giờ này có đúng không? Gõ «đúng»: ").lower() not in _YES:
             raise CannotRun("chưa ghi gì; hãy chỉnh đồng hồ rồi chạy lại")
-        with recording(as_owner=True) as ledger:
+        with recording_ledger(as_owner=True) as ledger:
             action = ACTIONS["log.confirm-clock"]
             body = action.body(reason=reason, first=first, last=last)
-            receipt = put(ledger.setting_back(), action.name, {}, body, by=actor(who, ledger))
+            receipt = put(ledger.setting_back(), action.name, {}, body, by=parse_actor(who, ledger))
         for says in (receipt.events[0].facts.words(), *receipt.notices):
             say(says)
         if log := open_log(settings, urls.service, keyring(settings)):
@@ -198,7 +201,10 @@ def _say_clocks(settings: Settings, *, asks: bool) -> None:
         clocks = ledger.clocks()
         say(f"Theo đồng hồ của sổ, bây giờ là {viet_moment(clocks.now)}.")
         ahead = ledger.journal.recorded_after(clocks.now) if clocks.is_behind else []
-        if first := next((r.position for r in ahead if not doubted_by(ledger, r.position)), None):
+        undeclared_positions = (
+            event.position for event in ahead if not doubt_declared_at(ledger, event.position)
+        )
+        if first := next(undeclared_positions, None):
             say(f"Từ sự kiện số {first} sổ mang giờ chưa đến.")
         say(why_clock_wrong(connection, ledger.clock) or "Sổ đang nhận ghi theo giờ này.")
         if asks:
@@ -211,9 +217,9 @@ def _say_clocks(settings: Settings, *, asks: bool) -> None:
 def status_command() -> None:
     """Nói nhật ký đang ở đâu: 0 là thông suốt, 1 là đã dừng vì báo động, 2 là có điều vướng."""
     settings = Settings()
-    view = in_time(settings.log_home, partial(_answering, settings))
+    view = with_directory_timeout(settings.log_home, partial(_open_log_view, settings))
     say(f"đã tích hợp: {view.integrated_size()} sự kiện")
-    if follows := name_of(view.directory):
+    if follows := log_name_of(view.directory):
         say(f"nhật ký {follows}, nối tiếp một nhật ký cũ")
     try:
         latest = view.published()
@@ -238,7 +244,7 @@ def status_command() -> None:
         raise typer.Exit(2)
 
 
-def _answering(settings: Settings) -> LogView:
+def _open_log_view(settings: Settings) -> LogView:
     """Read the promise file and open the log, so that the caller can time out a hung disk."""
     last_promised(promise_file(settings))
     return log_view(settings)
@@ -279,7 +285,7 @@ def move_here_command() -> None:
     Dừng dịch vụ ở nơi cũ trước; từ đó nơi cũ bị từ chối. Để thêm máy thì dùng THIDUA_SHARED.
     """
     settings = Settings()
-    with _service(settings) as service, connect_to_journal(service) as connection:
+    with _service_url(settings) as service, connect_to_journal(service) as connection:
         move_home(connection, settings.log_home)
     say(f"nhật ký của sổ từ nay ở {settings.log_home}; mọi thư mục khác bị từ chối")
 
@@ -291,9 +297,9 @@ def release_witness_command() -> None:
     view = log_view(settings)
     if settings.witness is not None:
         raise CannotRun(f"nhân chứng của sổ do chính nơi này đặt, theo tệp {settings.witness}")
-    if (address := appointed_at(view)) is None:
+    if (address := appointed_witness_address(view)) is None:
         raise CannotRun(f"nhật ký trong {view.directory} không có nhân chứng nào do nơi cũ đặt")
-    release(view)
+    remove_appointed_witness(view)
     say(
         f"Sổ thôi cần nhân chứng ở {address}; các trang thôi nêu xác nhận của nơi đó. Hãy báo nơi "
         "đó và những người kiểm chứng sổ; muốn có nhân chứng khác thì đặt THIDUA_WITNESS."
@@ -305,7 +311,7 @@ def run_command() -> None:
     """Chạy nhật ký riêng, không phục vụ web, cho đến khi được bảo dừng; mã 1 là báo động."""
     settings = Settings()
     stop = threading.Event()
-    with stopped_by_signals(stop), _service(settings) as service:
+    with stopped_by_signals(stop), _service_url(settings) as service:
         keys = keyring(settings)
         log = open_log(settings, service, keys)
         if log is None:
@@ -336,19 +342,19 @@ def rebuild_command() -> None:
     settings = Settings()
     try:
         signer = elsewhere(settings) or own_signer(settings, keyring(settings))
-        with _service(settings) as service, progress_bar("Đang dựng lại") as show:
+        with _service_url(settings) as service, progress_bar("Đang dựng lại") as show:
             size = rebuild(log_directory(settings), service, signer.last(), show)
     except Alarm as alarm:
         complain(f"không thay gì: {alarm}")
         raise typer.Exit(1) from None
-    except (Elsewhere, SignerAway, SignerRefuses, SignerStateLost) as reason:
+    except (IntegratorBusy, SignerAway, SignerRefuses, SignerStateLost) as reason:
         complain(f"không thay gì: {reason}")
         raise typer.Exit(2) from None
     say(f"đã dựng lại các mảnh của {size} sự kiện, đúng gốc đã ký")
 
 
 @contextmanager
-def _service(settings: Settings) -> Iterator[str]:
+def _service_url(settings: Settings) -> Iterator[str]:
     """Yield the service's address, which is enough because the log only reads the database."""
     if settings.app_url is not None and settings.database_url is None:
         settle_log(settings, settings.app_url)

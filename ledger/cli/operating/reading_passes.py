@@ -8,7 +8,7 @@ import typer
 from ledger.accounts.passes.overview import ListedPass, list_passes, own_passes, revoke_own
 from ledger.accounts.passes.secret import issue, issue_acting
 from ledger.cli.console import say, tr
-from ledger.cli.opening import As, actor, day, reading_ledger, recording
+from ledger.cli.opening import As, option_date, parse_actor, reading_ledger, recording_ledger
 from ledger.cli.writing import record_act
 from ledger.kernel.actors import Role
 
@@ -44,11 +44,13 @@ def issue_command(
     ] = None,
 ) -> None:
     """Cấp một khóa và in nó ở dòng cuối. Khóa chỉ in một lần; sổ chỉ giữ mã băm của nó."""
-    with recording() as ledger:
+    with recording_ledger() as ledger:
         if _is_acting(context):
-            new = issue_acting(ledger, name, day(until), by=actor(by, ledger), by_operator=True)
+            new = issue_acting(
+                ledger, name, option_date(until), by=parse_actor(by, ledger), by_operator=True
+            )
         else:
-            new = issue(ledger, name, day(until), by=actor(by, ledger))
+            new = issue(ledger, name, option_date(until), by=parse_actor(by, ledger))
     say(tr("{issued}. Hãy chép ngay, vì khóa không in lại được:", issued=new.issued.words()))
     say(new.secret)
 
@@ -62,7 +64,7 @@ def list_command(
 ) -> None:
     """In các khóa đã cấp: số, tên, thời hạn, lần dùng gần nhất."""
     with reading_ledger() as ledger:
-        viewer = actor(by, ledger)
+        viewer = parse_actor(by, ledger)
         only_own = _is_acting(context) and viewer.role is not Role.ADMIN
         rows = own_passes(ledger, viewer.person) if only_own else list_passes(ledger, by=viewer)
     for row in rows:
@@ -79,8 +81,8 @@ def revoke_command(
     by: As,
 ) -> None:
     """Thu hồi một khóa; có hiệu lực ngay, và không lấy lại được."""
-    with recording() as ledger:
-        author = actor(by, ledger)
+    with recording_ledger() as ledger:
+        author = parse_actor(by, ledger)
         if _is_acting(context) and author.role is not Role.ADMIN:
             revoke_own(ledger, number, author.person)
             say(tr("Đã thu hồi khóa số {number}", number=number))

@@ -1,4 +1,9 @@
-"""`thidua repair`: put forged or deleted rows back from a backup, or accept their loss."""
+"""`thidua repair`: put forged or deleted rows back from a backup, or accept their loss.
+
+A "subject" names one damaged item, as `--accept-loss` takes it. `owner` is the database owner's
+URL. `both` pairs a Vietnamese message with its English. The exit code is 0 if no unaccepted damage
+is left, 1 if some is, and 2 if the command cannot run or the backup is not the right one.
+"""
 
 from pathlib import Path
 from typing import Annotated
@@ -7,7 +12,7 @@ import typer
 
 from ledger.cli.console import say
 from ledger.cli.operating.backups import open_backup
-from ledger.cli.pasting import pasteable
+from ledger.cli.pasting import pasteable_command
 from ledger.journal.checking.verdict import VerdictFile
 from ledger.kernel.bilingual import both, english_of, join_messages
 from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated, message_of
@@ -68,9 +73,11 @@ def _repair(settings: Settings, owner: str, file: Path) -> None:
     with open_backup(file) as stream:
         row_counts, evidence, withheld, remaining = repair(settings, owner, check_backup(stream))
     if row_counts:
-        rows = join_messages(
-            ", ", (both(f"{n} {_ROWS[t]}", f"{n} in {t}") for t, n in row_counts.items())
+        counts = (
+            both(f"{count} {_ROWS[table]}", f"{count} in {table}")
+            for table, count in row_counts.items()
         )
+        rows = join_messages(", ", counts)
         say(both(f"Đã chép lại: {rows}.", f"Rows restored: {english_of(rows)}."))
         say(
             both(
@@ -109,11 +116,15 @@ def _repair(settings: Settings, owner: str, file: Path) -> None:
             )
         )
         reason = in_chosen_language(both("LÝ_DO", "REASON"))
-        say(f"  {pasteable('repair', *options, '--reason', reason)}")
+        say(f"  {pasteable_command('repair', *options, '--reason', reason)}")
         raise typer.Exit(1)
     say(
         join_messages(
-            ": ", [both("Tiếp theo", "Next"), f"{pasteable('rebuild')} && {pasteable('verify')}"]
+            ": ",
+            [
+                both("Tiếp theo", "Next"),
+                f"{pasteable_command('rebuild')} && {pasteable_command('verify')}",
+            ],
         )
     )
 

@@ -1,4 +1,9 @@
-"""Commands for schema `reports`: run its projection, admit a ledger, and make a reader."""
+"""Commands for the SQL schema `reports`, a projection of the ledger for outside queries.
+
+`run` brings it up to date, and `reader` makes a read-only database role. Several ledgers may write
+to one shared reports database: its owner uses `admit` and `dismiss` for a ledger, and that ledger's
+administrator uses `agree` and `withdraw` to start and stop sending its data.
+"""
 
 import threading
 from contextlib import ExitStack, closing
@@ -8,12 +13,12 @@ from typing import Annotated
 import typer
 
 from ledger.cli.console import complain, say
-from ledger.cli.opening import As, actor, recording
+from ledger.cli.opening import As, parse_actor, recording_ledger
 from ledger.cli.operating.log import stopped_by_signals
 from ledger.cli.writing import record_act
 from ledger.exports.reporting import access
-from ledger.exports.reporting.keeping import ReportKeeper
-from ledger.exports.reporting.layout import extend
+from ledger.exports.reporting.keeper import ReportKeeper
+from ledger.exports.reporting.layout import extend_schema
 from ledger.journal.server.addresses import address_for
 from ledger.operations.bootstrap import CannotRun, addresses, keyring, log_view, open_ledger
 from ledger.operations.bootstrap.reports import report_keeper
@@ -69,7 +74,8 @@ def run_command(
 
 
 def _follow(keeper: ReportKeeper) -> None:
-    stop, last_trouble = threading.Event(), None
+    stop = threading.Event()
+    last_trouble = None
     with stopped_by_signals(stop), keeper:
         while not stop.wait(_LOOK_SECONDS):
             if (trouble := keeper.trouble()) != last_trouble:
@@ -80,8 +86,8 @@ def _follow(keeper: ReportKeeper) -> None:
 @reports.command("agree")
 def agree_command(by: As) -> None:
     """Người quản trị của sổ đồng ý gửi số liệu sang kho báo cáo chung."""
-    with recording() as ledger:
-        record_act(ledger, "report-sharing.agree", {}, actor(by, ledger))
+    with recording_ledger() as ledger:
+        record_act(ledger, "report-sharing.agree", {}, parse_actor(by, ledger))
     if Settings().reports_url is None:
         complain(f"{_NOT_ADMITTED}, nên số liệu chỉ sang sau khi chủ kho nhận sổ")
 
@@ -89,8 +95,8 @@ def agree_command(by: As) -> None:
 @reports.command("withdraw")
 def withdraw_command(by: As) -> None:
     """Người quản trị của sổ thôi gửi số liệu; dịch vụ sẽ xóa số liệu ở kho báo cáo chung."""
-    with recording() as ledger:
-        record_act(ledger, "report-sharing.withdraw", {}, actor(by, ledger))
+    with recording_ledger() as ledger:
+        record_act(ledger, "report-sharing.withdraw", {}, parse_actor(by, ledger))
     if (settings := Settings()).reports_url is None:
         complain(
             f"{_NOT_ADMITTED}, nên không tự xóa được gì ở đó; nếu sổ từng gửi số liệu, hãy nhờ chủ "
@@ -106,14 +112,15 @@ def admit_command(
     ] = None,
 ) -> None:
     """Cho một sổ ghi vào cơ sở dữ liệu báo cáo chung (theo THIDUA_REPORTS_OWNER_URL)."""
-    owner, role = Settings().reports_owner_url, role or access.writer_of(log)
+    owner = Settings().reports_owner_url
+    role = role or access.writer_role_name(log)
     if owner is None:
         raise CannotRun(access.NO_OWNER)
-    password = access.admit(owner, log, role)
+    password = access.admit_writer(owner, log, role)
     say(f"sổ {log} được ghi các dòng của mình; hãy đặt cho sổ đó:")
     say(f"THIDUA_REPORTS_URL={quote(address_for(owner, role, password))}")
     say(_password_note(password))
-    for obstacle in extend(owner):
+    for obstacle in extend_schema(owner):
         complain(f"chưa thêm được, hãy chạy lại sau: {obstacle}")
 
 
@@ -122,7 +129,7 @@ def dismiss_command(log: LogName) -> None:
     """Xóa số liệu và quyền ghi của một sổ ở kho báo cáo chung (theo THIDUA_REPORTS_OWNER_URL)."""
     if (owner := Settings().reports_owner_url) is None:
         raise CannotRun(access.NO_OWNER)
-    if not access.dismiss(owner, log=log):
+    if not access.dismiss_writers(owner, log=log):
         raise CannotRun(f"kho không có sổ {log}; tên các sổ nằm trong bảng reports.writers")
     say(f"đã xóa số liệu và quyền ghi của sổ {log} ở kho báo cáo chung")
 
@@ -148,10 +155,8 @@ def reader_command(
                 f"vai trò {role} thôi đọc reports của {'kho báo cáo chung' if shared_url else 'sổ'}"
             )
             return
-        password, is_embedded = (
-            access.make_reader(owner, role),
-            not (shared_url or settings.database_url),
-        )
+        password = access.make_reader(owner, role)
+        is_embedded = not (shared_url or settings.database_url)
         say(f"vai trò {role} được đọc lược đồ reports; địa chỉ để kết nối:")
         say(address_for(owner, role, None if is_embedded else password))
     say(_EMBEDDED if is_embedded else _password_note(password))

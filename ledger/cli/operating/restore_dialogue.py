@@ -1,7 +1,7 @@
 """The interactive prompts of `thidua restore`, and the commands to print when it cannot ask.
 
 A restored ledger may lack events that its transparency log has signed. It can record again
-only after an administrator begins a "successor log".
+only after an administrator begins a "successor log". `owner` is the database owner's URL.
 """
 
 import shlex
@@ -12,38 +12,38 @@ from pathlib import Path
 import typer
 
 from ledger import demo
-from ledger.accounts.local_accounts import known_as, local_accounts, person_called
+from ledger.accounts.local_accounts import local_accounts, normalised_login, person_by_code_or_login
 from ledger.acts.administering.log import administrators
 from ledger.cli.console import say, tr
 from ledger.cli.language import is_english
 from ledger.cli.operating.first_sign_in import how_to_sign_in
 from ledger.cli.operating.log import say_new_key
-from ledger.cli.pasting import pasteable, program_name
+from ledger.cli.pasting import pasteable_command, program_name
 from ledger.english.phrases import phrase
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.chosen_language import as_recorded
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.kernel.values import DocumentRef
 from ledger.operations.bootstrap import addresses, keyring, open_ledger
 from ledger.operations.hosting.listing import LISTING
-from ledger.operations.successor_log import succeed
+from ledger.operations.successor_log import begin_successor_log
 from ledger.settings import Settings, office_data_directory
 
-AFTER_LOSS = "log succeed --lost-key"
+LOST_KEY_COMMAND = "log succeed --lost-key"
 _REASON = phrase("Phục hồi sổ từ bản sao lưu")
 _NO_PAPER = phrase("Bản sao lưu, không có văn bản riêng")
-_AGREES = dict.fromkeys(("có", "co", "c", "yes", "y"), True)
-_AGREES |= dict.fromkeys(("không", "khong", "k", "no", "n"), False)
+_YES_NO_ANSWERS = dict.fromkeys(("có", "co", "c", "yes", "y"), True)
+_YES_NO_ANSWERS |= dict.fromkeys(("không", "khong", "k", "no", "n"), False)
 
 
-def ask_place(settings: Settings) -> Settings:
+def ask_restore_location(settings: Settings) -> Settings:
     """Return the settings to restore with; if they name no location, ask which one to use.
 
     `thidua start` looks in the office's data directory, which is not the default one.
     """
     has_own_data = settings.database_url is not None or "data" in settings.model_fields_set
-    if has_own_data or not _agrees(tr("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?")):
+    if has_own_data or not _ask_yes_no(tr("Đây là sổ của cơ quan, vẫn mở bằng «thidua start»?")):
         return settings
     return settings.model_copy(update={"data": office_data_directory()})
 
@@ -52,7 +52,7 @@ def ask_keys() -> Path | None:
     """Prompt for the folder of saved keys, which may be shell-quoted; None if they are lost."""
     while True:
         answer = _ask(tr("Thư mục khóa (keys) đã cất riêng nằm ở đâu? (Mất hẳn thì gõ «mất»)"))
-        if known_as(answer) in {"mất", "mat", "lost"}:
+        if normalised_login(answer) in {"mất", "mat", "lost"}:
             return None
         readings = [answer]
         with suppress(ValueError):
@@ -64,10 +64,13 @@ def ask_keys() -> Path | None:
         say(tr("Không có thư mục đó. Hãy gõ lại, hoặc bấm Ctrl+C để thôi."))
 
 
-def ask_to_go_on(
+def offer_successor_log(
     settings: Settings, owner: str, made_at: datetime, *, lost_key: bool = False
 ) -> None:
-    """Say what may be lost, and begin the successor log in the name of an administrator."""
+    """Say what may be lost, and begin the successor log if an administrator agrees.
+
+    Otherwise print the command that begins it later.
+    """
     say(
         tr(
             "\nNhững gì ghi sau {at} không có trong bản này: phải ghi lại theo văn bản, trước hết "
@@ -77,23 +80,24 @@ def ask_to_go_on(
             at=made_at,
         )
     )
-    admins, receipt = _administrators(owner), None
+    admins = _administrators(owner)
+    receipt = None
     try:
-        if not admins or not _agrees(tr("Từ nay ghi tiếp sổ ở máy này?")):
+        if not admins or not _ask_yes_no(tr("Từ nay ghi tiếp sổ ở máy này?")):
             return
         admin = _ask_who(admins)
         reason = _ask(tr("Vì sao phải phục hồi?"), as_recorded(_REASON))
         paper = DocumentRef(printed=_ask(tr("Theo văn bản nào?"), as_recorded(_NO_PAPER)))
         with addresses(settings, there=True) as urls:
             keys = keyring(settings)
-            receipt = succeed(
+            receipt = begin_successor_log(
                 settings, urls, keys, by=admin, reason=reason, document=paper, lost_key=lost_key
             )
     finally:
         if receipt is None:
             retry_hint = tr("Chạy lại lệnh vừa rồi để trả lời lại.")
             say(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {retry_hint}")
-            say(next_command(settings, owner, AFTER_LOSS if lost_key else "log succeed"))
+            say(next_command(settings, owner, LOST_KEY_COMMAND if lost_key else "log succeed"))
     say(
         tr(
             "\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.",
@@ -105,9 +109,9 @@ def ask_to_go_on(
 
 
 def how_to_open(settings: Settings, owner: str) -> str:
-    """Return where a restored ledger is, and the command that serves it."""
+    """Return how to sign in to and serve a restored ledger; for an embedded one, its folder."""
     with closing(open_ledger(owner, None, pool=1)) as ledger:
-        verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"
+        verb = "serve" if demo.seed_state(ledger) in {"BEGUN", "TOLD"} else "start"  # serve a demo
         lines = how_to_sign_in(ledger, settings)
     if settings.database_url:
         return join_messages("\n", [*lines, phrase("Hãy mở lại dịch vụ.")])
@@ -120,7 +124,8 @@ def how_to_open(settings: Settings, owner: str) -> str:
 def next_command(settings: Settings, owner: str, command: str = "log succeed") -> str:
     """Return the command that lets the ledger record again, in full, for each administrator."""
     actors = [f"{login}:{admin.body}:ADMIN" for admin, login in _administrators(owner).items()]
-    words = [*["--lang", "en"] * is_english(), *command.split()]
+    language = ["--lang", "en"] if is_english() else []
+    words = [*language, *command.split()]
     grounds = "--reason", as_recorded(_REASON), "--document", as_recorded(_NO_PAPER)
     heading = phrase("Lệnh để ghi tiếp (sửa lý do, văn bản cho đúng):")
     actors = actors or [tr("NGƯỜI:CƠ_QUAN:ADMIN")]
@@ -135,7 +140,7 @@ def _administrators(owner: str) -> dict[Actor, str]:
         logins = {
             person: account.name
             for person, account in local_accounts(ledger).items()
-            if account.name and person_called(ledger, account.name) == person
+            if account.name and person_by_code_or_login(ledger, account.name) == person
         }
         return {admin: logins.get(admin.person, admin.person) for admin in administrators(ledger)}
 
@@ -143,26 +148,28 @@ def _administrators(owner: str) -> dict[Actor, str]:
 def _ask_who(admins: dict[Actor, str]) -> Actor:
     while True:
         say(tr("Người quản trị của sổ: {logins}.", logins=[*dict.fromkeys(admins.values())]))
-        answer = known_as(_ask(tr("Tên đăng nhập của bạn?")))
+        answer = normalised_login(_ask(tr("Tên đăng nhập của bạn?")))
         for admin, login in admins.items():
-            if answer == known_as(login):
+            if answer == normalised_login(login):
                 return admin
         say(tr("Đó không phải tên đăng nhập của một người quản trị."))
 
 
 def _command(settings: Settings, *words: str) -> str:
-    """Return a command for the restored ledger, whose place may have been asked."""
-    if is_there(settings.data / LISTING):
-        return pasteable(*words, ledger=settings.data.name)
+    """Return a shell command for the ledger in `settings`, whatever the environment names."""
+    if path_exists(settings.data / LISTING):  # one of several ledgers hosted together
+        return pasteable_command(*words, ledger=settings.data.name)
     if settings.database_url is None and settings.data == office_data_directory():
         return f"{program_name()} {'' if words == ('start',) else '--office '}{shlex.join(words)}"
-    return pasteable(*words, data=None if settings.database_url else settings.data)
+    return pasteable_command(*words, data=None if settings.database_url else settings.data)
 
 
-def _agrees(question: str) -> bool:
-    while (answer := _AGREES.get(known_as(_ask(f"{question} ({tr('có/không')})")))) is None:
+def _ask_yes_no(question: str) -> bool:
+    while True:
+        answer = normalised_login(_ask(f"{question} ({tr('có/không')})"))
+        if answer in _YES_NO_ANSWERS:
+            return _YES_NO_ANSWERS[answer]
         say(tr("Hãy gõ «có» hoặc «không»."))
-    return answer
 
 
 def _ask(question: str, default: str = "") -> str:

@@ -12,27 +12,29 @@ from typing import NamedTuple
 from pydantic import BaseModel
 
 from ledger.acts.correcting.in_place import entry_at
-from ledger.acts.correcting.replaying import Past
+from ledger.acts.correcting.replaying import PastJournal
 from ledger.acts.default_day import paper_day
-from ledger.acts.scope import named_by_stream
+from ledger.acts.scope import scope_codes_of_stream
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.desk.drafts.forms import Form, Typed
-from ledger.desk.forms.days import with_paper_day
-from ledger.desk.forms.paper_lines import with_details_read
+from ledger.desk.forms.citation_details import with_parsed_details
+from ledger.desk.forms.effective_dates import with_paper_day
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, successors
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import DocumentRef, position_written
+from ledger.kernel.values import DocumentRef, parse_position
 from ledger.ledger import Ledger
 
 POSITION, WHOLE, REASON = "corrects.position", "corrects.whole", "corrects.reason"
 KEEP_SIZE, KEEP_FILES = "corrects.keep_size", "corrects.keep_files"
+"""Options: later adjustments keep their size rather than their resulting points; events that differ
+only in an attached file stay as recorded."""
 
 
 def corrected_position(fields: Typed) -> int | None:
     """Return the position of the entry that a form corrects; None if it is no correction."""
-    return position_written(dict(fields).get(POSITION, ""))
+    return parse_position(dict(fields).get(POSITION, ""))
 
 
 def is_correction(fields: Typed) -> bool:
@@ -43,26 +45,29 @@ def is_correction(fields: Typed) -> bool:
 def is_entry_replaced(ledger: Ledger, form: Form) -> bool:
     """Return whether any of the entry that a form corrects was replaced or voided meanwhile."""
     position = corrected_position(form.typed)
-    if not position or not 0 < form.opened < ledger.journal.head()[0]:
+    if not position or form.opened_position <= 0:
+        return False
+    last_position, _ = ledger.journal.head()
+    if last_position <= form.opened_position:  # nothing was recorded since the form was opened
         return False
     try:
         entry = entry_at(ledger, position, whole=dict(form.typed).get(WHOLE) == "1")
-    except Refused:
+    except Refused:  # the entry is no longer valid
         return True
-    return any(event.position > form.opened for event in entry)
+    return any(event.position > form.opened_position for event in entry)
 
 
 class WrongEntry(NamedTuple):
     """The events that a form replaces, and the ledger as it was just before them."""
 
     events: Sequence[AnyRecorded]
-    before: Ledger
+    ledger_before: Ledger
 
     @property
     def is_units_own(self) -> bool:
         """Return whether it was entered on behalf of the very unit that it is about."""
         first = self.events[0]
-        unit = named_by_stream(first.stream).get("unit")
+        unit = scope_codes_of_stream(first.stream).get("unit")
         return first.represented is Role.MEMBER and first.on_behalf_of == unit
 
     @property
@@ -71,9 +76,10 @@ class WrongEntry(NamedTuple):
         return self.events[0].on != getattr(self.events[0].facts, "held_on", None)
 
     def with_paper_details(self, typed_fields: Typed, place: Mapping[str, str]) -> Typed:
-        """Return the fields plus the details parsed from their documents' lines.
+        """Return the form's (name, value) pairs plus the details parsed from documents' lines.
 
         A document whose line is unchanged keeps its hash and gains no detail that it lacked.
+        An entry made on behalf of its own unit stays so, for the unit that `place` names.
         """
         papers = _papers(tuple(self.events))
         unchanged_papers = {
@@ -81,17 +87,15 @@ class WrongEntry(NamedTuple):
             for name, line in typed_fields
             if name.endswith(".printed") and line in papers
         }
-        fields = [
-            *typed_fields,
-            *(
-                (f"{prefix}.sha256", paper.sha256)
-                for prefix, paper in unchanged_papers.items()
-                if paper.sha256
-            ),
-        ]
-        for name, value in with_details_read(typed_fields)[len(typed_fields) :]:
-            prefix, _, detail = name.rpartition(".")
-            if prefix not in unchanged_papers or getattr(unchanged_papers[prefix], detail):
+        fields = [*typed_fields]
+        for prefix, paper in unchanged_papers.items():
+            if paper.sha256:
+                fields.append((f"{prefix}.sha256", paper.sha256))
+        parsed_details = with_parsed_details(typed_fields)[len(typed_fields) :]  # what it appended
+        for name, value in parsed_details:
+            prefix, _, detail = name.rpartition(".")  # such as `document` and `date`
+            is_new_line = prefix not in unchanged_papers
+            if is_new_line or getattr(unchanged_papers[prefix], detail):
                 fields.append((name, value))
         if self.is_units_own and "unit" in place:
             fields.append(("on_behalf_of", f"{place['unit']}:{Role.MEMBER.value}"))
@@ -103,9 +107,11 @@ class WrongEntry(NamedTuple):
         The date stays blank if the wrong entry was undated and cited a document of that day.
         """
         paper_date = paper_day(act, body)
-        days = {paper.date for paper in _papers(tuple(self.events)).values()}
-        stays = paper_date and paper_date.day in days and not self.events[0].dated
-        return body if stays else with_paper_day(act, body)
+        days_cited_before = {paper.date for paper in _papers(tuple(self.events)).values()}
+        is_same_day = paper_date and paper_date.day in days_cited_before
+        if is_same_day and not self.events[0].dated:
+            return body
+        return with_paper_day(act, body)
 
 
 def wrong_entry(ledger: Ledger, fields: Typed) -> WrongEntry | None:
@@ -114,13 +120,14 @@ def wrong_entry(ledger: Ledger, fields: Typed) -> WrongEntry | None:
     Raises Refused if that entry is no longer valid.
     """
     values = dict(fields)
-    if not (position := position_written(values.get(POSITION, ""))):
+    if not (position := parse_position(values.get(POSITION, ""))):
         return None
     events = entry_at(ledger, position, whole=values.get(WHOLE) == "1")
-    past = Past(ledger)
-    past.before = events[0].order
-    past.ledger.regulations = ledger.regulations  # outside seasons, a form has today's words
-    # A session stores its members' names after itself, and today's roles say who sees them.
+    past = PastJournal(ledger)
+    past.cursor = events[0].order  # hides this event and all later ones
+    past.ledger.regulations = ledger.regulations  # outside seasons, forms use today's wording
+    # Names and roles are read as they are today. The names of a council session's members are
+    # recorded after the session's own event, and today's roles decide who may see them.
     present_streams = (
         stream
         for kind in (NameRegister, RoleBinding)
@@ -130,25 +137,25 @@ def wrong_entry(ledger: Ledger, fields: Typed) -> WrongEntry | None:
     return WrongEntry(events, past.ledger)
 
 
-def left_as_typed(ledger: Ledger, fields: Typed, new_events: Sequence[AnyRecorded]) -> int:
-    """Count the act's other events that still have a document or date which was just corrected."""
+def count_left_uncorrected(ledger: Ledger, fields: Typed, new_events: Sequence[AnyRecorded]) -> int:
+    """Count the entry's other events that still have a document or date that was just corrected."""
     values = dict(fields)
     replacements = successors(new_events)
-    if values.get(WHOLE) or not (position := position_written(values.get(POSITION, ""))):
+    if values.get(WHOLE) or not (position := parse_position(values.get(POSITION, ""))):
         return 0
 
-    def grounds(recorded: AnyRecorded) -> set[object]:
-        return {recorded.on, *_papers(recorded).values()}
+    whole_entry = entry_at(ledger, position, whole=True)
+    old_details = {event.position: _day_and_papers(event) for event in whole_entry}
+    wrong_details: set[object] = set()  # what the replaced events had, and their new versions lack
+    for old_position in old_details.keys() & replacements:
+        wrong_details |= old_details[old_position] - _day_and_papers(replacements[old_position])
+    unreplaced_positions = old_details.keys() - replacements
+    return sum(bool(old_details[other] & wrong_details) for other in unreplaced_positions)
 
-    grounds_at = {r.position: grounds(r) for r in entry_at(ledger, position, whole=True)}
-    wrong_grounds = {
-        ground
-        for wrong_at in grounds_at.keys() & replacements
-        for ground in grounds_at[wrong_at] - grounds(replacements[wrong_at])
-    }
-    return sum(
-        bool(grounds_at[other_at] & wrong_grounds) for other_at in grounds_at.keys() - replacements
-    )
+
+def _day_and_papers(event: AnyRecorded) -> set[object]:
+    """Return an event's effective date and the documents that it cites."""
+    return {event.on, *_papers(event).values()}
 
 
 def _papers(value: object) -> dict[str, DocumentRef]:

@@ -18,7 +18,7 @@ Subject = tuple[tuple[str, str], ...]
 _ROW = re.compile(r"[a-z_]+\.\d{1,18}\.")
 _SUBJECTS = ("unit", "criterion", "about", "organisation", "dispute", "role")
 """Fields that identify a row, if its hidden field `_` lists them as prefilled."""
-_TICKED = {"cards": "unit"}
+_CHECKBOX_LISTS = {"cards": "unit"}
 """Lists without that hidden field: a row is there while the box with its subject is ticked."""
 
 
@@ -32,14 +32,14 @@ def row_of(name: str) -> str:
     return row[0] if row else ""
 
 
-def subjects(fields: Typed) -> dict[str, Subject]:
+def row_subjects(fields: Typed) -> dict[str, Subject]:
     """Return what each row is about."""
     values = dict(fields)
     return {row: _subject_of(row, values) for row in dict.fromkeys(map(row_of, values)) if row}
 
 
 def _subject_of(row: str, values: Mapping[str, str]) -> Subject:
-    set_by_desk = values.get(f"{row}_", _TICKED.get(_list_of(row), "")).split()
+    set_by_desk = values.get(f"{row}_", _CHECKBOX_LISTS.get(_list_of(row), "")).split()
     return tuple(
         (name, values[row + name])
         for name in _SUBJECTS
@@ -55,17 +55,16 @@ def renumbering(page_fields: Typed, draft_fields: Typed) -> dict[str, str]:
     >>> renumbering([*row(0, "A"), *row(1, "B")], row(0, "B"))
     {'lines.1.': 'lines.0.', 'lines.0.': 'lines.2.'}
     """
-    page_rows, draft_rows = subjects(page_fields), subjects(draft_fields)
+    page_rows, draft_rows = row_subjects(page_fields), row_subjects(draft_fields)
     differing_rows = [row for row, subject in page_rows.items() if draft_rows.get(row) != subject]
     free_rows: dict[tuple[str, Subject], list[str]] = defaultdict(list)
     for row, subject in draft_rows.items():
         if subject and page_rows.get(row) != subject:
             free_rows[_list_of(row), subject].append(row)
-    moves = {
-        row: matches.pop(0)
-        for row in differing_rows
-        if (matches := free_rows[_list_of(row), page_rows[row]])
-    }
+    moves: dict[str, str] = {}
+    for row in differing_rows:
+        if matches := free_rows[_list_of(row), page_rows[row]]:
+            moves[row] = matches.pop(0)
     last_number: dict[str, int] = defaultdict(int)
     for row in (*page_rows, *draft_rows):
         last_number[_list_of(row)] = max(last_number[_list_of(row)], int(row.split(".")[1]))

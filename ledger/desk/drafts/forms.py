@@ -16,7 +16,7 @@ from datetime import date, datetime
 from hashlib import sha256
 from typing import Any, Literal, NamedTuple, Self
 
-from ledger.journal.clock import DOUBTED
+from ledger.journal.clock import CLOCK_IN_DOUBT
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded
@@ -63,7 +63,9 @@ _IS_UNEXPIRED = (
     f" where s.season = place ->> 'season' and s.ends_on > current_date - {SHARED_DAYS}))"
     f" and ({_IS_TYPED} or id in (select id from desk.office_files))"
 )
-CLEAR = f"delete from desk.forms where not ({_IS_UNEXPIRED}) and not {DOUBTED}"  # noqa: S608 — constants
+DELETE_EXPIRED_FORMS = (
+    f"delete from desk.forms where not ({_IS_UNEXPIRED}) and not {CLOCK_IN_DOUBT}"  # noqa: S608 — constants
+)
 """Removes forms whose time is over. It runs whenever anybody signs in, or works on a form."""
 _LAST_DAY_KEPT = (
     "select greatest(coalesce(%s::date, current_date), max(ends_on)) + %s"
@@ -113,7 +115,7 @@ class Form(NamedTuple):
     version: int
     changed: datetime
     recorded: int | None
-    opened: int = 0
+    opened_position: int = 0
     """The last position of the ledger when the form was opened: what its author saw then."""
     marks: Marks | None = None
     """What identifies the events that the check page showed last."""
@@ -129,7 +131,7 @@ class Form(NamedTuple):
 
     @property
     def rulings(self) -> list[str]:
-        """Return in Vietnamese what was overruled in the file that filled it."""
+        """Return in Vietnamese the manual corrections to how its source file was read."""
         return [says for name, says in self.typed if name == OVERRULED and says]
 
     @classmethod
@@ -140,7 +142,7 @@ class Form(NamedTuple):
         return cls(id, author, act, place, [(n, v) for n, v in fields], *rest)
 
 
-def keep(
+def save_form(
     ledger: Ledger,
     *,
     by: Actor,
@@ -150,11 +152,14 @@ def keep(
     id: str | None = None,  # noqa: A002 — the word that fits
     opened: int = 0,
 ) -> Form:
-    """Store what was typed; without an id, or if that form is recorded already, as a new form."""
+    """Store what was typed; as a new form without `id`, or if that form cannot be changed.
+
+    A form cannot be changed once it is recorded, or if it is another person's and not shared.
+    """
     json_columns = json.dumps(dict(place)), json.dumps([*typed])
     parameters = (by.person, by.body, by.role.value, act, *json_columns, opened)
     with ledger.glancing() as connection:
-        connection.execute(CLEAR)
+        connection.execute(DELETE_EXPIRED_FORMS)
         row = connection.execute(_UPSERT, (id or new_id(), *parameters)).fetchone()
         if row is None:
             row = connection.execute(_UPSERT, (new_id(), *parameters)).fetchone()
@@ -165,7 +170,7 @@ def keep(
 
 def store_with_fields(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
     """Store a form of one person with other content, and return it with its present version."""
-    return keep(
+    return save_form(
         ledger,
         by=form.by,
         act=form.act,
@@ -178,7 +183,9 @@ def store_with_fields(ledger: Ledger, form: Form, fields: Typed, opened_at: int)
 
 def store_form(ledger: Ledger, form: Form) -> Form:
     """Store a form of one person as it is, and return it with its present version."""
-    return keep(ledger, by=form.by, act=form.act, place=form.place, typed=form.typed, id=form.id)
+    return save_form(
+        ledger, by=form.by, act=form.act, place=form.place, typed=form.typed, id=form.id
+    )
 
 
 def form(
@@ -192,13 +199,13 @@ def form(
     return None if row is None else Form.of(row)
 
 
-def waiting(ledger: Ledger, person: str, owners: Sequence[str] = ()) -> list[Form]:
+def pending_forms(ledger: Ledger, person: str, owners: Sequence[str] = ()) -> list[Form]:
     """Return the forms that are not recorded yet; the last one changed comes first.
 
     They are a person's own, and those that bodies and clusters share.
     """
     with ledger.glancing() as connection:
-        connection.execute(CLEAR)
+        connection.execute(DELETE_EXPIRED_FORMS)
         return [Form.of(row) for row in connection.execute(_WAITING, (person, [*owners]))]
 
 
@@ -226,7 +233,7 @@ def remember_marks(ledger: Ledger, form: Form, marks: Marks) -> Form | None:
     return None if row is None else Form.of(row)
 
 
-def recording(form: Form) -> list[Write]:
+def recording_writes(form: Form) -> list[Write]:
     """Return the SQL that marks a form as recorded and stores its files, with the events.
 
     The command is refused as a conflict if the form was changed or recorded since it was
@@ -246,7 +253,7 @@ def was_recorded_with(ledger: Ledger, form: Form, fields: Typed) -> bool:
 
 
 def _digest(fields: Typed) -> str:
-    """Return a digest of what a person typed, without the fields that the desk adds."""
+    """Hash what a person typed, without empty fields and the pages' own hidden fields."""
     user_fields = [
         (name, value)
         for name, value in fields
@@ -255,7 +262,7 @@ def _digest(fields: Typed) -> str:
     return sha256(json.dumps(sorted(user_fields)).encode()).hexdigest()
 
 
-def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] = ()) -> None:
+def mark_recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] = ()) -> None:
     """Mark a form as recorded at `position`, clear its input, and store notices for its author.
 
     A position that was written with the events is kept. If the service stops before this,
@@ -270,7 +277,7 @@ def recorded(ledger: Ledger, form: Form, position: int, notices: Sequence[str] =
         connection.execute(_DELETE_SAVES, (form.id,))
 
 
-def passing_on(person: str, successor: str, roles: Sequence[tuple[str, Role]]) -> Write:
+def hand_over_write(person: str, successor: str, roles: Sequence[tuple[str, Role]]) -> Write:
     """Return the SQL that hands a person's unshared drafts in some roles to a successor."""
     return _HAND_OVER, (successor, person, [f"{body}:{role.value}" for body, role in roles])
 
@@ -289,6 +296,6 @@ def new_id() -> str:
     return secrets.token_hex(8)
 
 
-def already_recorded(ledger: Ledger, actor: Actor, command: str) -> tuple[AnyRecorded, ...]:
+def events_of_command(ledger: Ledger, actor: Actor, command: str) -> tuple[AnyRecorded, ...]:
     """Return the events that a person recorded under a command id; empty if there are none."""
-    return ledger.journal.of_command(actor.person, command)
+    return ledger.journal.events_of_command(actor.person, command)

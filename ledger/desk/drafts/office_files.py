@@ -2,8 +2,8 @@
 
 A file's `answers` are what its sender said about it, such as the decimal separator, and
 links to forms. They count for this file only: number formats depend on the program that
-saved it. Its `meanings` say what each column holds, and are remembered for the office's
-next file.
+saved it. Its `column_meanings` say what each column holds, and are remembered for the office's
+next file. An `act` is a command's name, and `place` holds the codes in the command's path.
 
 Waiting files are in no backup. Erasing any name deletes them all, since they may contain
 it. A file that is recorded as a document's copy is kept for good, and cannot be erased.
@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from ledger.desk.drafts.forms import BESIDE_TABLE, CLEAR, COLUMNS, Form, new_id
-from ledger.journal.clock import DOUBTED
+from ledger.desk.drafts.forms import BESIDE_TABLE, COLUMNS, DELETE_EXPIRED_FORMS, Form, new_id
+from ledger.journal.clock import CLOCK_IN_DOUBT
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 
@@ -26,7 +26,7 @@ TAKEN_BY = "_taken_by"
 """The key, in a file's answers, of the form that records the whole file."""
 FORM = "_form"
 """The key, in a file's answers, of the form that it filled last."""
-SUPPOSED = "_supposed"
+ASSUMPTIONS = "_supposed"
 """The key, in a file's answers, of the notice on assumed values."""
 PLANNED = "_planned"
 """The key, in a file's answers, of the form of its latest planned correction or revision."""
@@ -34,7 +34,7 @@ PLANNED = "_planned"
 _COLUMNS = "id, person, body, role, act, place, name, content, answers, meanings, sent"
 _CLEAR = (
     f"delete from desk.office_files where sent < clock_timestamp() - interval '{KEPT_DAYS} days'"  # noqa: S608 — constants
-    f" and not {DOUBTED}"
+    f" and not {CLOCK_IN_DOUBT}"
 )
 _KEEP = (
     "insert into desk.office_files (id, person, body, role, act, place, name, content, meanings,"
@@ -86,13 +86,13 @@ class OfficeFile:
     name: str
     content: bytes
     answers: Mapping[str, str]
-    meanings: Mapping[str, str]
+    column_meanings: Mapping[str, str]
     """What each column holds, keyed by the plain words of its heading."""
-    sent: datetime
+    sent_at: datetime
 
-    def holder(self, act: str) -> Form:
+    def attachment_form(self, act: str) -> Form:
         """Return a dummy form that holds signed documents while the file is previewed."""
-        return Form(self.id, self.by, act, {BESIDE_TABLE: self.id}, (), 0, self.sent, None)
+        return Form(self.id, self.by, act, {BESIDE_TABLE: self.id}, (), 0, self.sent_at, None)
 
 
 def known_meanings(ledger: Ledger, actor: Actor, act: str) -> dict[str, str]:
@@ -128,7 +128,8 @@ def office_file(ledger: Ledger, id: str, actor: Actor) -> OfficeFile | None:  # 
     with ledger.glancing() as connection:
         connection.execute(_CLEAR)
         row = connection.execute(_FILE_BY_ID, (id, actor.person)).fetchone()
-    return file if row and (file := _file_of(row)).by == actor else None
+    file = _file_of(row) if row else None
+    return file if file and file.by == actor else None
 
 
 def _file_of(row: Sequence[Any]) -> OfficeFile:
@@ -136,11 +137,11 @@ def _file_of(row: Sequence[Any]) -> OfficeFile:
     sender = Actor(person=person, body=body, role=Role(role))
     return OfficeFile(
         id=id_, by=sender, act=act, place=place, name=name, content=bytes(content),
-        answers=answers, meanings=meanings, sent=sent_at,
+        answers=answers, column_meanings=meanings, sent_at=sent_at,
     )  # fmt: skip
 
 
-def files_with(ledger: Ledger, actor: Actor, key: str) -> list[tuple[str, str, str, bool]]:
+def files_with_answer(ledger: Ledger, actor: Actor, key: str) -> list[tuple[str, str, str, bool]]:
     """Return (id, name, `answers[key]`, is recorded) of the actor's files that have `key`."""
     return ledger.rows(_WITH_KEY, actor.model_dump(mode="json") | {"key": key})
 
@@ -148,11 +149,11 @@ def files_with(ledger: Ledger, actor: Actor, key: str) -> list[tuple[str, str, s
 def forms_recorded_since(
     ledger: Ledger, actor: Actor, acts: Sequence[str], file: str
 ) -> list[Form]:
-    """Return the forms of some acts that somebody has recorded since a file was sent."""
+    """Return the forms of `acts` that the actor's person recorded since `file` was uploaded."""
     return [Form.of(row) for row in ledger.rows(_RECORDED_SINCE, (actor.person, acts, file))]
 
 
-def file_at_hand(ledger: Ledger, actor: Actor) -> OfficeFile | None:
+def recent_unused_file(ledger: Ledger, actor: Actor) -> OfficeFile | None:
     """Return the last file that somebody sent within the hour, unless a form has taken it."""
     row = ledger.row(_LAST_FILE, (actor.person,))
     file = office_file(ledger, row[0], actor) if row else None
@@ -162,27 +163,28 @@ def file_at_hand(ledger: Ledger, actor: Actor) -> OfficeFile | None:
 def unfinished_file(ledger: Ledger, actor: Actor) -> OfficeFile | None:
     """Return somebody's last file that has more to record after a correction or a revision."""
     files = (
-        office_file(ledger, id_, actor) for id_, *_ in reversed(files_with(ledger, actor, PLANNED))
+        office_file(ledger, id_, actor)
+        for id_, *_ in reversed(files_with_answer(ledger, actor, PLANNED))
     )
     return next((file for file in files if file and not file.answers.get(TAKEN_BY)), None)
 
 
-def take_file_as(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:
+def assign_file_to_act(ledger: Ledger, id_: str, act: str, place: Mapping[str, str]) -> None:
     """Set a file's command and path codes, and load the column meanings remembered for it."""
     ledger.execute(_SET_ACT, {"id": id_, "act": act, "place": json.dumps(dict(place))})
 
 
-def supposed_in(ledger: Ledger, form: str) -> list[str]:
+def assumption_notices(ledger: Ledger, form: str) -> list[str]:
     """Return the notices on what was assumed in the files that filled a form."""
     notices = ledger.column(
         "select distinct answers ->> %(says)s::text from desk.office_files"
         " where answers ->> %(key)s::text = %(form)s order by 1",
-        {"says": SUPPOSED, "key": TAKEN_BY, "form": form},
+        {"says": ASSUMPTIONS, "key": TAKEN_BY, "form": form},
     )
     return [says for says in notices if says]
 
 
-def files_in(ledger: Ledger, form: str, keys: Sequence[str]) -> list[OfficeFile]:
+def files_linked_to_form(ledger: Ledger, form: str, keys: Sequence[str]) -> list[OfficeFile]:
     """Return the files of any sender whose `answers` have the form's id under one of `keys`."""
     return [*map(_file_of, ledger.rows(_IN_FORM, ([*keys], form)))]
 
@@ -196,12 +198,14 @@ def release_files(ledger: Ledger, form: str) -> None:
     )
 
 
-def explain(
+def save_file_answers(
     ledger: Ledger, file: OfficeFile, answers: Mapping[str, str], meanings: Mapping[str, str]
 ) -> None:
     """Store what its author said about a file, and remember the columns for the next one."""
     new_meanings = {
-        heading: means for heading, means in meanings.items() if file.meanings.get(heading) != means
+        heading: means
+        for heading, means in meanings.items()
+        if file.column_meanings.get(heading) != means
     }
     with ledger.glancing() as connection:
         parameters = (json.dumps(dict(answers)), json.dumps(dict(meanings)), file.id)
@@ -214,4 +218,4 @@ def remove_file(ledger: Ledger, file: OfficeFile) -> None:
     """Remove a file that is not wanted any more."""
     with ledger.glancing() as connection:
         connection.execute("delete from desk.office_files where id = %s", (file.id,))
-        connection.execute(CLEAR)  # its signed papers
+        connection.execute(DELETE_EXPIRED_FORMS)  # its signed papers

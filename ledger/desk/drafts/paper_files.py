@@ -6,7 +6,7 @@ from hashlib import sha256
 from pathlib import PurePath
 from typing import NamedTuple
 
-from ledger.journal.beside.document_files import storing
+from ledger.journal.beside.document_files import file_insertion
 from ledger.journal.statements import Write
 from ledger.kernel.bilingual import both
 from ledger.proofs.paper_signatures.report import from_header
@@ -16,7 +16,7 @@ FILE_BYTES = 10 * 1024 * 1024
 
 _OFFICE = "application/vnd.openxmlformats-officedocument"
 ZIP = b"PK\x03\x04"
-KINDS: Mapping[str, tuple[str, bytes]] = {
+FILE_KINDS: Mapping[str, tuple[str, bytes]] = {
     "application/pdf": ("pdf", b"%PDF-"),
     f"{_OFFICE}.wordprocessingml.document": ("docx", ZIP),
     f"{_OFFICE}.spreadsheetml.sheet": ("xlsx", ZIP),
@@ -28,7 +28,7 @@ KINDS: Mapping[str, tuple[str, bytes]] = {
     "application/vnd.oasis.opendocument.spreadsheet": ("ods", ZIP),
 }
 """By accepted media type: the extension for downloads, and the bytes that a file starts with."""
-_BY_ENDING = {ending: kind for kind, (ending, _) in KINDS.items()} | {"jpeg": "image/jpeg"}
+_BY_ENDING = {ending: kind for kind, (ending, _) in FILE_KINDS.items()} | {"jpeg": "image/jpeg"}
 
 
 class SentFile(NamedTuple):
@@ -44,20 +44,20 @@ class SentFile(NamedTuple):
         return sha256(self.body).hexdigest()
 
     @property
-    def storing(self) -> Write:
+    def store_statement(self) -> Write:
         """Return the statement that stores it in an act's transaction."""
-        return storing(self.body, self.kind)
+        return file_insertion(self.body, self.media_type)
 
     @property
-    def kind(self) -> str:
-        """Return its media type, which follows from its name."""
+    def media_type(self) -> str:
+        """Return the media type for its file extension; empty if that is not accepted."""
         return _BY_ENDING.get(PurePath(self.name).suffix.removeprefix(".").lower(), "")
 
     @property
     def fault(self) -> str | None:
         """Return why it is not accepted; None if it is."""
-        if not self.kind:
-            endings = ", ".join(ending for ending, _ in KINDS.values())
+        if not self.media_type:
+            endings = ", ".join(ending for ending, _ in FILE_KINDS.values())
             return both(
                 f"«{self.name}»: chỉ nhận tệp {endings}",
                 f"«{self.name}»: only these files are stored: {endings}",
@@ -67,8 +67,8 @@ class SentFile(NamedTuple):
         if len(self.body) > FILE_BYTES:
             most = FILE_BYTES // 1024**2
             return both(f"«{self.name}» lớn hơn {most} MB", f"«{self.name}» exceeds {most} MB.")
-        if not is_of_kind(self.body, self.kind):
-            ending = KINDS[self.kind][0]
+        if not is_of_kind(self.body, self.media_type):
+            ending = FILE_KINDS[self.media_type][0]
             return both(
                 f"«{self.name}»: nội dung không phải là tệp {ending}; hãy lưu lại đúng loại",
                 f"«{self.name}» is not a {ending} file inside. Save it again as one.",
@@ -77,11 +77,11 @@ class SentFile(NamedTuple):
 
 
 def is_of_kind(body: bytes, kind: str) -> bool:
-    """Return whether a file's content is of one of `KINDS`, as far as its beginning shows."""
+    """Return whether content fits the media type `kind`: by its first bytes, or as text."""
     if kind == "text/csv":  # in whichever encoding a spreadsheet saved it
         return b"\0" not in body or body.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     body = from_header(body) if kind == "application/pdf" else body
-    return body.startswith(KINDS[kind][1]) and (kind != "text/plain" or _is_text(body))
+    return body.startswith(FILE_KINDS[kind][1]) and (kind != "text/plain" or _is_text(body))
 
 
 def _is_text(body: bytes) -> bool:

@@ -6,17 +6,18 @@ another cluster. A scorecard keeps the criteria under which it was submitted, so
 about a scorecard is updated only when that is submitted again.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime
 from functools import cache
+from typing import NamedTuple
 
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.criteria.titles import successors
+from ledger.aggregates.criteria.titles import Titles, successor_codes
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.desk.drafts.draft_rows import row_of
 from ledger.desk.drafts.forms import Typed
-from ledger.desk.forms.known_place import KnownPlace
+from ledger.desk.forms.form_context import FormContext
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
@@ -24,7 +25,7 @@ from ledger.ledger import Ledger
 REMARK = "reissued"
 """The field that says what became of typed lines; it goes when a page that showed it is saved."""
 
-_ABOUT = frozenset({"_", "unit", "criterion", "seen"})
+_PREFILLED_FIELDS = frozenset({"_", "unit", "criterion", "seen"})
 """The fields of a row that nobody types."""
 _LAST_ISSUE = (
     "select coalesce(max(notification_id), 0) from ledger.events"
@@ -33,7 +34,7 @@ _LAST_ISSUE = (
 )
 
 
-def last_issue(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
+def last_criteria_change(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
     """Return the position of the last event that may have changed a form's criteria, or 0."""
     if "season" not in place or not _names_criteria(act):
         return 0
@@ -67,63 +68,86 @@ def follow_criteria(
     opened: int,
     saved: datetime | None = None,
 ) -> Typed | None:
-    """Return what was typed, on the present criteria; None if no code has changed its meaning.
+    """Return a draft's `fields` with the current criterion codes; None if no criteria changed.
 
-    It was typed on the criteria up to the position `opened`, or up to `saved` if that is later.
-    Rows keep their numbers.
+    They were typed against the criteria as of journal position `opened`, or as of the time `saved`
+    if that is later. `act` and `place` name the form's command and its target, such as a season and
+    a unit. A row is a list item, such as the fields `lines.3.*`; rows keep their numbers.
     """
 
     def was_known(event: AnyRecorded) -> bool:
         return event.position <= opened or bool(saved and event.recorded_at <= saved)
 
-    known_place = KnownPlace(ledger, actor, ACTIONS[act], place)
+    known_place = FormContext(ledger, actor, ACTIONS[act], place)
     values = dict(fields)
     units = {
-        row: values.get(f"{row}unit") or values.get("unit") or known_place.unit_meant
+        row: values.get(f"{row}unit") or values.get("unit") or known_place.implied_unit
         for row in dict.fromkeys(map(row_of, values))
         if values.get(f"{row}criterion")
     }
-    reissues = {
-        unit: (old_titles, new_titles, successors(old_titles, new_titles))
-        for unit in {*units.values(), *known_place.units_meant}
-        if (old_titles := known_place.titles(unit, was_known))
-        and old_titles != (new_titles := known_place.titles(unit))
-    }
+    reissues = _reissues(known_place, {*units.values(), *known_place.implied_units}, was_known)
     if not reissues:
         return None
     codes: dict[str, str | None] = {}
     remarks = []
     for row, unit in units.items():
         code = values[f"{row}criterion"]
-        if unit not in reissues or code not in reissues[unit][0]:
+        reissue = reissues.get(unit)
+        if reissue is None or code not in reissue.old_titles:
             continue
-        old_titles, new_titles, new_codes = reissues[unit]
-        codes[row] = new_codes.get(code)
-        unit_prefix = (
-            ""
-            if unit == known_place.unit_meant
-            else f"{known_place.names_of_units.get(unit, unit)}: "
-        )
-        old_label = f"{unit_prefix}{code} «{old_titles[code][0]}»"
+        codes[row] = reissue.new_codes.get(code)
         typed_text = "; ".join(_typed_values(fields, row))
         if row and not typed_text:
             continue
-        if code not in new_codes:
-            remarks.append(
-                f"{old_label} không còn phải chấm" + (row and f"; bản nháp đã ghi: {typed_text}")
-            )
-        elif new_codes[code] != code:
-            remarks.append(f"{old_label} nay là {new_codes[code]}; nội dung đã ghi chuyển theo")
-        elif old_titles[code][0] != new_titles[code][0]:
-            remarks.append(
-                f"{old_label} nay là «{new_titles[code][0]}»; hãy xem lại nội dung đã ghi"
-            )
+        if remark := reissue.remark(code, typed_text if row else ""):
+            if unit != known_place.implied_unit:
+                remark = f"{known_place.names_of_units.get(unit, unit)}: {remark}"
+            remarks.append(remark)
     return [*_with_new_codes(fields, codes), *((REMARK, says) for says in dict.fromkeys(remarks))]
+
+
+class _Reissue(NamedTuple):
+    """A unit's criteria before and after a change, and the new code of each that remains."""
+
+    old_titles: Titles
+    new_titles: Titles
+    new_codes: Mapping[str, str]
+
+    def remark(self, code: str, typed_text: str) -> str:
+        """Return what became of a criterion; empty if it kept its code and its name."""
+        old_name = self.old_titles[code][0]
+        label = f"{code} «{old_name}»"
+        if code not in self.new_codes:
+            lost_input = f"; bản nháp đã ghi: {typed_text}" if typed_text else ""
+            return f"{label} không còn phải chấm{lost_input}"
+        if self.new_codes[code] != code:
+            return f"{label} nay là {self.new_codes[code]}; nội dung đã ghi chuyển theo"
+        if (new_name := self.new_titles[code][0]) != old_name:
+            return f"{label} nay là «{new_name}»; hãy xem lại nội dung đã ghi"
+        return ""
+
+
+def _reissues(
+    known_place: FormContext, units: set[str], was_known: Callable[[AnyRecorded], bool]
+) -> dict[str, _Reissue]:
+    """Return by unit how its criteria have changed since the events that pass `was_known`."""
+    reissues = {}
+    for unit in units:
+        if old_titles := known_place.titles(unit, was_known):
+            new_titles = known_place.titles(unit)
+            if new_titles != old_titles:
+                new_codes = successor_codes(old_titles, new_titles)
+                reissues[unit] = _Reissue(old_titles, new_titles, new_codes)
+    return reissues
 
 
 def _typed_values(fields: Typed, row: str) -> Iterator[str]:
     for name, value in fields:
-        if row_of(name) == row and value.strip() and name.rpartition(".")[2] not in _ABOUT:
+        if (
+            row_of(name) == row
+            and value.strip()
+            and name.rpartition(".")[2] not in _PREFILLED_FIELDS
+        ):
             yield value
 
 

@@ -6,8 +6,11 @@ cluster review together. A form's owner is the group that shares it: a cluster c
 
 Saves are numbered, and each stores only the fields that its author changed, so people who
 work in different fields lose nothing. If two change the same field, the later one counts,
-and the form shows both. A draft outlives changes of its subject: see `draft_rows` and
-`reissues`.
+and the form shows both. Save 0 holds the prefilled values; `over` is the text that a save replaced.
+
+`Typed` is a form's content as (field, text) pairs, and a "row" is one item of a list in it, such
+as `lines.3.`. If the scoring criteria are reissued, a draft is converted to them (`reissues`), and
+its rows are matched by what they are about (`draft_rows`). `ledger.glancing()` lends a connection.
 """
 
 import json
@@ -20,14 +23,14 @@ from psycopg import Connection
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.erased_names import ERASED
 from ledger.desk.drafts import forms, reissues
-from ledger.desk.drafts.draft_rows import renumber_field, renumbering, row_of, subjects
-from ledger.desk.drafts.forms import CLEAR, COLUMNS, OVERRULED, Form, Typed, new_id
-from ledger.desk.forms.open_matters import is_overtaken
+from ledger.desk.drafts.draft_rows import renumber_field, renumbering, row_of, row_subjects
+from ledger.desk.drafts.forms import COLUMNS, DELETE_EXPIRED_FORMS, OVERRULED, Form, Typed, new_id
+from ledger.desk.forms.open_matters import is_draft_obsolete
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
-from ledger.questions.organising.present_roles import at_work
+from ledger.questions.organising.present_roles import work_context
 
-ACTS = frozenset(name for name, action in ACTIONS.items() if action.offer.shared)
+SHARED_ACTS = frozenset(name for name, action in ACTIONS.items() if action.offer.shared)
 """The acts with many lines, which one person rarely fills in alone."""
 _LEADERS = frozenset({Role.HEAD, Role.DEPUTY})
 
@@ -50,7 +53,7 @@ _SAVE = (
     "insert into desk.saves (form, n, field, typed, page, person, over, over_person)"
     " values (%s, %s, %s, %s, %s, %s, %s, %s)"
 )
-_PRESENT = (
+_MARK_READY = (
     "insert into desk.saves (form, n, field, typed, page, person)"
     " select %s, coalesce(max(n), 0) + 1, %s, '{}', '', %s from desk.saves where form = %s"
 )
@@ -74,7 +77,7 @@ _REISSUE = "reissue"
 _DELETE_FILES = "delete from desk.uploads where form = %s and field ^@ any(%s)"
 _Changes = dict[str, tuple[list[str], list[str] | None]]
 """By field: its new values, and a colleague's values that they overwrite unseen (or None)."""
-_TYPED_TWICE = (
+_EDIT_CONFLICTS = (
     "select field, typed, over, person, over_person from (select distinct on (field) *"
     " from desk.saves where form = %s order by field, n desc) last"
     " where over is not null order by field"
@@ -84,49 +87,49 @@ _TYPED_TWICE = (
 class OpenedPage(NamedTuple):
     """The browser page from which a form is saved, and what it showed when it was opened.
 
-    `seen` is the number of the last save that it showed. `parts` are the name prefixes of its
-    fields; empty means the whole form. `form` is the id of the form that it showed, which may
-    have been recorded since.
+    `last_save_seen` is the number of the last save that it showed. `field_prefixes` are the name
+    prefixes of its fields; empty means the whole form. `form` is the id of the form that it showed,
+    which may have been recorded since.
     """
 
     id: str
-    seen: int = 0
-    parts: Sequence[str] = ()
+    last_save_seen: int = 0
+    field_prefixes: Sequence[str] = ()
     form: str = ""
 
-    def seen_of(self, form: Form) -> int:
+    def last_save_seen_of(self, form: Form) -> int:
         """Return the number of the last save of a form that it showed."""
-        return self.seen if self.form in {"", form.id} else 0
+        return self.last_save_seen if self.form in {"", form.id} else 0
 
 
-class TypedTwice(NamedTuple):
-    """A field in which two people typed: the later text counts, `over` is the earlier one."""
+class EditConflict(NamedTuple):
+    """A field in which two people typed: the later `text` replaced `overwritten_text`."""
 
     field: str
-    typed: str
-    over: str
+    text: str
+    overwritten_text: str
     person: str
-    over_person: str
+    overwritten_person: str
 
 
-class Presented(NamedTuple):
+class ReadyMark(NamedTuple):
     """Who marked a form as ready for a colleague to send (trình lãnh đạo), and when."""
 
     person: str
-    at: datetime
+    marked_at: datetime
 
 
-def present(ledger: Ledger, form: Form, actor: Actor) -> None:
+def mark_ready(ledger: Ledger, form: Form, actor: Actor) -> None:
     """Mark a shared form as ready: another person in the role checks and sends it."""
     with ledger.glancing() as connection, connection.transaction():
         connection.execute("select from desk.forms where id = %s for update", (form.id,))
-        connection.execute(_PRESENT, (form.id, _MARK, actor.person, form.id))
+        connection.execute(_MARK_READY, (form.id, _MARK, actor.person, form.id))
 
 
-def ready_marks(ledger: Ledger, shared_forms: Sequence[Form]) -> dict[str, Presented]:
+def ready_marks(ledger: Ledger, shared_forms: Sequence[Form]) -> dict[str, ReadyMark]:
     """Return the latest «ready to send» mark of each form that has one, by form id."""
     rows = ledger.rows(_READY_MARKS, ([form.id for form in shared_forms], _MARK))
-    return {form: Presented(person, marked_at) for form, person, marked_at in rows}
+    return {form: ReadyMark(person, marked_at) for form, person, marked_at in rows}
 
 
 def owner(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> str | None:
@@ -135,7 +138,7 @@ def owner(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> s
     A cluster's leaders in a season share the forms about that cluster and season. Other forms
     are shared by everyone with the same role in the same organisation.
     """
-    if act not in ACTS:
+    if act not in SHARED_ACTS:
         return None
     if actor.role in _LEADERS:
         cluster = place.get("cluster")
@@ -147,7 +150,7 @@ def owners(ledger: Ledger, actor: Actor, season: str | None = None) -> tuple[str
     """Return whose shared forms somebody may open in a role today, by default in any season."""
     if actor.role not in _LEADERS:
         return (f"{actor.body}:{actor.role.value}",)
-    roles = at_work(ledger, actor.person, ledger.today(), season).roles
+    roles = work_context(ledger, actor.person, ledger.today(), season).roles
     return tuple(
         role.cluster
         for role in roles
@@ -157,13 +160,13 @@ def owners(ledger: Ledger, actor: Actor, season: str | None = None) -> tuple[str
 
 def drafts(ledger: Ledger, actor: Actor) -> list[Form]:
     """Return the unrecorded forms of somebody in a role: their own, and those shared with them."""
-    waiting_forms = forms.waiting(ledger, actor.person, owners(ledger, actor))
+    waiting_forms = forms.pending_forms(ledger, actor.person, owners(ledger, actor))
     return [form for form in waiting_forms if is_open_to(ledger, form, actor)]
 
 
 def unfinished_drafts(ledger: Ledger, actor: Actor) -> list[Form]:
     """Return the drafts that are still work to do, since their subject has not moved past them."""
-    return [form for form in drafts(ledger, actor) if not is_overtaken(ledger, form)]
+    return [form for form in drafts(ledger, actor) if not is_draft_obsolete(ledger, form)]
 
 
 def is_open_to(ledger: Ledger, form: Form, actor: Actor) -> bool:
@@ -173,17 +176,20 @@ def is_open_to(ledger: Ledger, form: Form, actor: Actor) -> bool:
     return form.owner in owners(ledger, actor, form.place.get("season"))
 
 
-def opened_by(ledger: Ledger, actor: Actor, id: str) -> Form | None:  # noqa: A002 — the word that fits
+def open_form(ledger: Ledger, actor: Actor, id: str) -> Form | None:  # noqa: A002 — the word that fits
     """Return the form with this id, or None if `actor` may not open it or it does not exist."""
     form = forms.form(ledger, id, actor.person, owners(ledger, actor))
-    if form is None or (form.owner and form.recorded is not None):
+    if form is None:
+        return None
+    is_recorded = form.recorded is not None
+    if form.owner and is_recorded:  # `forms.form` has checked the group, for any season
         return form
     if not is_open_to(ledger, form, actor):
         return None
-    return _up_to_date(ledger, form)._replace(by=actor) if form.recorded is None else form
+    return form if is_recorded else _up_to_date(ledger, form)._replace(by=actor)
 
 
-def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:
+def pending_form(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> Form | None:
     """Return the shared form of an act at a place that is not recorded yet; None: there is none."""
     row = ledger.row(_WAITING, (owner, act, json.dumps(dict(place))))
     return None if row is None else _up_to_date(ledger, Form.of(row))
@@ -191,16 +197,23 @@ def waiting(ledger: Ledger, owner: str, act: str, place: Mapping[str, str]) -> F
 
 def _up_to_date(ledger: Ledger, form: Form) -> Form:
     """Update a stored form to criteria that changed since it was opened, and return it."""
-    issued_at = reissues.last_issue(ledger, form.act, form.place)
-    if issued_at <= form.opened:
+    issued_at = reissues.last_criteria_change(ledger, form.act, form.place)
+    if issued_at <= form.opened_position:
         return form
     fields = reissues.follow_criteria(
-        ledger, form.by, form.act, form.place, form.typed, opened=form.opened, saved=form.changed
+        ledger,
+        form.by,
+        form.act,
+        form.place,
+        form.typed,
+        opened=form.opened_position,
+        saved=form.changed,
     )
     if fields is None:
         return form
     if form.owner is None:
         return _store_own(ledger, form, fields, issued_at)
+    # A shared form gets the conversion as one more save.
     before, after = _by_field(form.typed), _by_field(fields)
     changes: _Changes = {
         field: (after.get(field, []), None)
@@ -208,16 +221,16 @@ def _up_to_date(ledger: Ledger, form: Form) -> Form:
         if before.get(field) != after.get(field)
     }
     with ledger.glancing() as connection, connection.transaction():
-        if connection.execute(
-            _SET_OPENED, (issued_at, form.id, form.opened, form.version)
-        ).rowcount:
-            return _store_changes(
-                connection, form._replace(opened=issued_at), changes, form.by, _REISSUE
-            )
+        is_unchanged_since_read = connection.execute(
+            _SET_OPENED, (issued_at, form.id, form.opened_position, form.version)
+        ).rowcount
+        if is_unchanged_since_read:
+            converted_form = form._replace(opened_position=issued_at)
+            return _store_changes(connection, converted_form, changes, form.by, _REISSUE)
     return forms.form(ledger, form.id, "", [form.owner or ""]) or form  # a colleague was faster
 
 
-def keep_own(
+def save_personal_form(
     ledger: Ledger,
     *,
     author: Actor,
@@ -227,27 +240,26 @@ def keep_own(
     id: str | None,  # noqa: A002 — the word that fits
     opened_at: int,
 ) -> Form:
-    """Store what somebody typed in a form of their own, on a page that showed `opened_at`."""
-    if id and (before := forms.form(ledger, id, author.person)):
-        fields = [*fields, *((OVERRULED, says) for says in before.rulings)]
-    form = Form(id or "", author, act, place, fields, 0, datetime.min, None, opened_at)  # noqa: DTZ901
-    issued_at = reissues.last_issue(ledger, act, place)
-    new_fields = (
-        reissues.follow_criteria(ledger, author, act, place, fields, opened=opened_at)
-        if 0 < opened_at < issued_at
-        else None
-    )
-    return (
-        _store_own(ledger, form, fields, opened_at)
-        if new_fields is None
-        else _store_own(ledger, form, new_fields, issued_at)
-    )
+    """Store a form that is not shared; `opened_at` is the ledger position that its page showed."""
+    if id and (stored_form := forms.form(ledger, id, author.person)):
+        # Keep the notes on what was overruled in an imported file; no page can change them.
+        fields = [*fields, *((OVERRULED, says) for says in stored_form.rulings)]
+    form = Form(
+        id or "", author, act, place, fields, version=0, changed=datetime.min,  # noqa: DTZ901
+        recorded=None, opened_position=opened_at,
+    )  # fmt: skip
+    issued_at = reissues.last_criteria_change(ledger, act, place)
+    if 0 < opened_at < issued_at:
+        new_fields = reissues.follow_criteria(ledger, author, act, place, fields, opened=opened_at)
+        if new_fields is not None:
+            return _store_own(ledger, form, new_fields, issued_at)
+    return _store_own(ledger, form, fields, opened_at)
 
 
 def _store_own(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
     """Store new content in a form that is not shared; delete the files of removed rows."""
     stored_form = forms.store_with_fields(ledger, form, fields, opened_at)
-    if removed_rows := [*subjects(form.typed).keys() - subjects(fields).keys()]:
+    if removed_rows := [*row_subjects(form.typed).keys() - row_subjects(fields).keys()]:
         ledger.execute(_DELETE_FILES, (stored_form.id, removed_rows))
     return stored_form
 
@@ -269,17 +281,21 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     `begun_with` returns the prefilled fields of a new form. `opened` is the position of the
     ledger that the page showed.
     """
-    if issued_at := reissues.last_issue(ledger, act, place):
-        waiting(ledger, owner, act, place)  # the draft follows the criteria before the page does
+    if issued_at := reissues.last_criteria_change(ledger, act, place):
+        # Called for its effect: it converts the stored draft to the new criteria first.
+        pending_form(ledger, owner, act, place)
         if 0 < opened < issued_at:
             new_fields = reissues.follow_criteria(ledger, by, act, place, typed, opened=opened)
-            typed, opened = (typed, opened) if new_fields is None else (new_fields, issued_at)
+            if new_fields is not None:
+                typed, opened = new_fields, issued_at
     with ledger.glancing() as connection, connection.transaction():
-        connection.execute(CLEAR)
+        connection.execute(DELETE_EXPIRED_FORMS)
         form = _lock_or_begin(connection, by, owner, act, place, opened or issued_at, begun_with)
-        moves = renumbering(typed, form.typed)
+        moves = renumbering(typed, form.typed)  # from the page's row numbers to the draft's
         typed = [(renumber_field(name, moves), value) for name, value in typed]
-        page = page._replace(parts=[renumber_field(part, moves) for part in page.parts])
+        page = page._replace(
+            field_prefixes=[renumber_field(part, moves) for part in page.field_prefixes]
+        )
         return _store_changes(
             connection, form, _changes(connection, form, typed, page), by, page.id
         )
@@ -290,16 +306,14 @@ def stored_name(ledger: Ledger, form: Form, fields: Typed, opened_at: int, name:
 
     Return "" if the field's row was dropped because its criterion is gone.
     """
-    if 0 < opened_at < reissues.last_issue(ledger, form.act, form.place):
+    if 0 < opened_at < reissues.last_criteria_change(ledger, form.act, form.place):
         new_fields = reissues.follow_criteria(
             ledger, form.by, form.act, form.place, fields, opened=opened_at
         )
-        if (
-            new_fields is not None
-            and row_of(name) in subjects(fields).keys() - subjects(new_fields).keys()
-        ):
-            return ""
-        fields = fields if new_fields is None else new_fields
+        if new_fields is not None:
+            if row_of(name) in row_subjects(fields).keys() - row_subjects(new_fields).keys():
+                return ""
+            fields = new_fields
     if form.owner is None:
         return name
     return renumber_field(name, renumbering(fields, form.typed))
@@ -313,21 +327,16 @@ def _store_changes(
         return form
     last_authors = dict(connection.execute(_LAST_AUTHORS, (form.id,)).fetchall())
     number = _last_save_number(connection, form.id) + 1
-    connection.cursor().executemany(
-        _SAVE,
-        [
-            (
-                form.id, number, field, now, page, actor.person,
-                *((over, last_authors.get(field, "")) if over is not None else (None, None)),
-            )
-            for field, (now, over) in changes.items()
-        ],
-    )  # fmt: skip
-    fields = _merge_fields(form.typed, {field: now for field, (now, _) in changes.items()})
+    rows = []
+    for field, (values, overwritten) in changes.items():
+        colleague = None if overwritten is None else last_authors.get(field, "")
+        rows.append((form.id, number, field, values, page, actor.person, overwritten, colleague))
+    connection.cursor().executemany(_SAVE, rows)
+    fields = _merge_fields(form.typed, {field: values for field, (values, _) in changes.items()})
     remaining_rows = {row_of(name) for name, _ in fields}
     if removed_rows := [
         row
-        for row, subject in subjects(form.typed).items()
+        for row, subject in row_subjects(form.typed).items()
         if subject and row not in remaining_rows
     ]:
         connection.execute(_DELETE_FILES, (form.id, removed_rows))
@@ -336,15 +345,15 @@ def _store_changes(
     return Form.of(connection.execute(_SET_FIELDS, parameters).fetchone() or ())
 
 
-def typed_twice(ledger: Ledger, form: Form) -> list[TypedTwice]:
+def edit_conflicts(ledger: Ledger, form: Form) -> list[EditConflict]:
     """Return the fields in which the last author replaced what somebody else had just typed."""
     return [
-        TypedTwice(field, "; ".join(now), "; ".join(over), *people)
-        for field, now, over, *people in ledger.rows(_TYPED_TWICE, (form.id,))
+        EditConflict(field, "; ".join(now), "; ".join(over), *people)
+        for field, now, over, *people in ledger.rows(_EDIT_CONFLICTS, (form.id,))
     ]
 
 
-def saves(ledger: Ledger, form: Form) -> int:
+def last_save_number(ledger: Ledger, form: Form) -> int:
     """Return the number of a form's last save."""
     with ledger.glancing() as connection:
         return _last_save_number(connection, form.id)
@@ -367,25 +376,25 @@ def _lock_or_begin(
     begun_with: Callable[[], Typed],
 ) -> Form:
     """Return the owner's draft, locked until the transaction ends; create it if there is none."""
-    key = (owner, act, json.dumps(dict(place)))
+    place_json = json.dumps(dict(place))
+    key = (owner, act, place_json)
     row = connection.execute(f"{_WAITING} for update", key).fetchone()
     if row is None:
         initial_fields = [*begun_with()]
         new_row = connection.execute(
             _BEGIN,
             (
-                new_id(), actor.person, actor.body, actor.role.value, act, key[2],
+                new_id(), actor.person, actor.body, actor.role.value, act, place_json,
                 json.dumps(initial_fields), opened_at, owner,
             ),
         ).fetchone()  # fmt: skip
-        if new_row:
-            connection.cursor().executemany(
-                _SAVE,
-                [
-                    (new_row[0], 0, field, now, "", "", None, None)
-                    for field, now in _by_field(initial_fields).items()
-                ],
-            )
+        if new_row:  # otherwise a colleague has just created it
+            form_id = new_row[0]
+            prefill_saves = [  # save 0, which has no page or author and overwrites nothing
+                (form_id, 0, field, values, "", "", None, None)
+                for field, values in _by_field(initial_fields).items()
+            ]
+            connection.cursor().executemany(_SAVE, prefill_saves)
         row = connection.execute(f"{_WAITING} for update", key).fetchone()
     if row is None:
         raise RuntimeError("a shared form was not stored")
@@ -393,39 +402,49 @@ def _lock_or_begin(
 
 
 def _changes(connection: Connection[Any], form: Form, fields: Typed, page: OpenedPage) -> _Changes:
-    """Return the fields that a page changed; not those in which it still shows an erased name."""
-    shown_values = dict(
-        connection.execute(_SAVES, (form.id, page.seen_of(form), page.id)).fetchall()
-    )
+    """Return the fields that the author changed on a page, compared with what the page showed."""
+    last_save_seen = page.last_save_seen_of(form)
+    shown_values = dict(connection.execute(_SAVES, (form.id, last_save_seen, page.id)).fetchall())
     if page.id:
-        marks = connection.execute(_ERASED_SINCE, (form.id, page.seen_of(form), ERASED))
-        erased_fields = {mark.removeprefix(ERASED) for (mark,) in marks} & {
-            field for field, _ in fields
-        }
-        if blank_fields := {
-            field: shown_values[field]
-            for field in erased_fields
-            if "" in shown_values.get(field, ())
-        }:
-            fields = _merge_fields(fields, blank_fields)
-    sent_values, draft_values = _by_field(fields), _by_field(form.typed)
+        fields = _blank_erased_names(connection, form, last_save_seen, fields, shown_values)
+    sent_values = _by_field(fields)
+    draft_values = _by_field(form.typed)
     changes: _Changes = {}
     for field in dict.fromkeys((*sent_values, *draft_values)):
-        if page.parts and not field.startswith(tuple(page.parts)):
-            continue
+        if page.field_prefixes and not field.startswith(tuple(page.field_prefixes)):
+            continue  # it belongs to another page of the form
         if field == OVERRULED and field not in sent_values:
-            continue
+            continue  # no page can remove these notes
         # Three-way merge: the page now, the page when it was opened, and the stored draft.
         on_page = sent_values.get(field, [])
         on_opening = shown_values.get(field, [])
         in_draft = draft_values.get(field, [])
         if _is_same_text(field, on_page, on_opening) or _is_same_text(field, on_page, in_draft):
             continue
-        changes[field] = (on_page, None if _is_same_text(field, in_draft, on_opening) else in_draft)
-    return _of_whole_rows(changes, fields, form.typed, _merge_fields((), shown_values))
+        overwrites_colleague = not _is_same_text(field, in_draft, on_opening)
+        changes[field] = (on_page, in_draft if overwrites_colleague else None)
+    shown_fields = _merge_fields((), shown_values)  # the same values, as (field, text) pairs
+    return _keep_rows_whole(changes, fields, form.typed, shown_fields)
 
 
-def _of_whole_rows(
+def _blank_erased_names(
+    connection: Connection[Any],
+    form: Form,
+    last_save_seen: int,
+    fields: Typed,
+    shown_values: Mapping[str, Sequence[str]],
+) -> Typed:
+    """Return a page's fields without the personal names that were erased after it opened."""
+    marks = connection.execute(_ERASED_SINCE, (form.id, last_save_seen, ERASED))
+    erased_fields = {mark.removeprefix(ERASED) for (mark,) in marks}
+    erased_on_page = erased_fields & {field for field, _ in fields}
+    blank_fields = {
+        field: shown_values[field] for field in erased_on_page if "" in shown_values.get(field, ())
+    }
+    return _merge_fields(fields, blank_fields) if blank_fields else fields
+
+
+def _keep_rows_whole(
     changes: _Changes, page_fields: Typed, draft_fields: Typed, shown_fields: Typed
 ) -> _Changes:
     """Return the changes, adjusted so that no row loses the fields that say what it is about.
@@ -433,28 +452,26 @@ def _of_whole_rows(
     A row that the draft lacks is added whole. One that the page lacks stays whole if the page never
     showed it, or if a colleague has typed in it since.
     """
-    page_rows, draft_rows, shown_rows = (
-        subjects(page_fields),
-        subjects(draft_fields),
-        subjects(shown_fields),
-    )
-    typed_in = {row_of(name) for name, value in draft_fields if value and name not in changes}
+    page_rows = row_subjects(page_fields)
+    draft_rows = row_subjects(draft_fields)
+    shown_rows = row_subjects(shown_fields)
+    edited_rows = {row_of(name) for name, value in draft_fields if value and name not in changes}
     missing_rows = {
         row: subject for row, subject in draft_rows.items() if subject and row not in page_rows
     }
-    staying = {
+    kept_rows = {
         row
         for row, subject in missing_rows.items()
-        if row in typed_in or shown_rows.get(row) != subject
+        if row in edited_rows or shown_rows.get(row) != subject
     }
-    coming = {row for row in map(row_of, changes) if page_rows.get(row) and row not in draft_rows}
+    new_rows = {row for row in map(row_of, changes) if page_rows.get(row) and row not in draft_rows}
     new_rows_fields: _Changes = {
         field: (values, None)
         for field, values in _by_field(page_fields).items()
-        if row_of(field) in coming
+        if row_of(field) in new_rows
     }
     return new_rows_fields | {
-        field: change for field, change in changes.items() if row_of(field) not in staying
+        field: change for field, change in changes.items() if row_of(field) not in kept_rows
     }
 
 
@@ -463,7 +480,10 @@ def _is_same_text(field: str, first: Sequence[str], second: Sequence[str]) -> bo
 
     But the hidden field of a row, whose name ends with `_`, is there as long as the row is.
     """
-    return [*first] == [*second] or not (field.endswith("._") or any(first) or any(second))
+    if [*first] == [*second]:
+        return True
+    is_row_marker = field.endswith("._")
+    return not is_row_marker and not any(first) and not any(second)
 
 
 def _by_field(fields: Iterable[tuple[str, str]]) -> dict[str, list[str]]:

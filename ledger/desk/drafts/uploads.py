@@ -1,4 +1,4 @@
-"""Uploads (tệp gửi kèm): files that stay with a form until it is recorded or they are removed."""
+"""Uploads (tệp gửi kèm): files kept with a draft form until it is recorded or they are removed."""
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
@@ -15,7 +15,7 @@ from ledger.tables.paper_head import paper_head
 from ledger.text.unreadable import UnreadableFile
 
 READING_TURN = ContextVar[Callable[[], AbstractContextManager[None]]]("turn", default=nullcontext)
-"""Gives a context manager that waits for a turn of heavy work, entered to parse a Word file."""
+"""Makes the context manager in which a file is parsed; the web server's one queues heavy work."""
 
 _BUMP_VERSION = (
     "update desk.forms set version = version + 1 where id = %s and recorded is null returning id"
@@ -51,11 +51,13 @@ class Upload(NamedTuple):
     media_type: str
     sha256: str
     bytes: int
-    line: str = ""
+    citation: str = ""
     """Kind, number and day of the paper, as read from page 1 of a PDF or a Word file."""
 
 
-def keep(ledger: Ledger, form: Form, field: str, name: str, media_type: str, body: bytes) -> bool:
+def store_upload(
+    ledger: Ledger, form: Form, field: str, name: str, media_type: str, body: bytes
+) -> bool:
     """Store a file with a form, replacing an earlier one in the same field.
 
     Return False if the form was recorded meanwhile, and so takes no more files.
@@ -70,7 +72,7 @@ def copy_all(ledger: Ledger, holder: Form, form: Form, into: str = "") -> None:
         query = "select field, name, media_type, body from desk.uploads where form = %s"
         files = connection.execute(query, (holder.id,), binary=True).fetchall()
     for field, *file in files:
-        keep(ledger, form, into or field, *file)
+        store_upload(ledger, form, into or field, *file)
 
 
 def list_uploads(ledger: Ledger, form: Form) -> list[Upload]:
@@ -81,8 +83,8 @@ def list_uploads(ledger: Ledger, form: Form) -> list[Upload]:
     for file in files:
         if file.name.lower().endswith(".docx"):
             read_line = partial(_word_line, ledger, form, file)
-            lines[file.sha256] = ledger.kept.cached_result(("paper line", file.sha256), read_line)
-    return [file._replace(line=lines.get(file.sha256, "")) for file in files]
+            lines[file.sha256] = ledger.cache.cached_result(("paper line", file.sha256), read_line)
+    return [file._replace(citation=lines.get(file.sha256, "")) for file in files]
 
 
 def _word_line(ledger: Ledger, form: Form, file: Upload) -> str:

@@ -14,7 +14,7 @@ from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import out_of_date
 
 
-def regulations_named(ledger: Ledger, season: str = "") -> dict[str, str]:
+def regulation_labels(ledger: Ledger, season: str = "") -> dict[str, str]:
     """Return regulations' labels by id, latest first; with `season`, only those it can adopt."""
     regulations = _adoptable_regulations(ledger, _season(ledger, season).council if season else "")
     replaced_ids = {rules.replaces for rules in regulations}
@@ -34,12 +34,13 @@ def proposed_adoption(ledger: Ledger, season: str, wanted_id: str = "") -> tuple
     """Return the regulation that a season most likely adopts, and from which day.
 
     It is `wanted_id`, or else the latest issued one that serves the season. A first regulation
-    applies from the season's first day, a later one from today.
+    applies from the season's first day, a later one from today, but neither before it is valid.
+    Return None if there is no such regulation, or it is in force on that day already.
     """
     state = _season(ledger, season)
     if state.starts_on is None or state.ends_on is None:
         return None
-    first = state.within(ledger.today()) if state.regulations else state.starts_on
+    first = state.clamp_date(ledger.today()) if state.regulations else state.starts_on
     for rules in _adoptable_regulations(ledger, state.council):
         day = max(first, rules.valid_from)
         serves = not rules.is_shipped and day <= state.ends_on and not out_of_date(rules, day)

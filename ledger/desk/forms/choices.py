@@ -1,13 +1,17 @@
 """Build the option lists (danh sách chọn) of a form, so that people pick names, not codes.
 
-Each kind of thing that a field can name (see `ledger.kernel.fields.CodeOf`) has its list
-here. Lists hold only what the role may touch, as far as that follows from the role; the
-command checks the rest.
+Each kind of thing that a field can name (see `ledger.kernel.fields.CodeOf`) has its list here;
+`Choices._groups_of_kind` is the index. A list (`Names`) maps codes to labels. It holds only what
+the user's role may touch, as far as that follows from the role; the command checks the rest.
 
-The act is the form's command, and the place is the codes in its URL path (season, cluster,
-unit). A unit is a competing organisation, a cluster a group of units, and a body any
-organisation. A card is a unit's scorecard, a line or leaf a scored criterion, and a figure
-its points.
+The act is the form's command, its `offer` says when pages offer it, and the place is the codes in
+its URL path (season, cluster, unit). A unit is a competing organisation, a cluster a group of
+units, and a body any organisation. A clerk "enters" an act for another body. A card is a unit's
+scorecard, a line or leaf a scored criterion, and a figure its points. A level is a kind of award,
+and a batch a set of reprimand documents (papers).
+
+Stream ids look like `scorecard/<season>/<unit>`, and `code(2)` is the part at index 2. `standing`
+drops voided events, and a `reckoning` is a view of the journal at one point in time.
 """
 
 from collections import Counter
@@ -19,13 +23,13 @@ from textwrap import shorten
 from typing import Any, NamedTuple
 
 from ledger.acts.act import Action
-from ledger.acts.awarding.results import ResultList
-from ledger.acts.correcting.erasures import APPROVES
+from ledger.acts.awarding.results import ResultValidator
+from ledger.acts.correcting.erasures import APPROVER_RIGHTS
 from ledger.acts.correcting.requests import row_model
 from ledger.acts.offering import IN_SESSION, offer_of
 from ledger.acts.organising.new_codes import person_code
 from ledger.acts.policy import LEADS, TABLE
-from ledger.acts.rights import DELEGATED, Behalf, Of
+from ledger.acts.rights import DELEGATED, Behalf, RightScope
 from ledger.acts.scope import resolve
 from ledger.acts.working_year.calendars import may_revoke
 from ledger.aggregates.award.terms import Authority
@@ -37,24 +41,24 @@ from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.meeting import MeetingKind
-from ledger.aggregates.meeting.terms import member_called
+from ledger.aggregates.meeting.terms import anonymous_member_label
 from ledger.aggregates.party_organisation import PartyOrganisation
-from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind, batch_named
+from ledger.aggregates.reprimand import ReprimandBatch, ReprimandKind, batch_label
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.stages import WITH_RESULT, Layer
+from ledger.aggregates.scorecard.stages import STAGES_WITH_RESULT, Layer
 from ledger.aggregates.season import Season
 from ledger.aggregates.year import ClusterYear
 from ledger.aggregates.year.terms import VIET_DUTY
-from ledger.desk.forms.adoptions import proposed_adoption, regulations_named
+from ledger.desk.forms.adoptions import proposed_adoption, regulation_labels
+from ledger.desk.forms.form_context import STREAMS, FormContext, Names
 from ledger.desk.forms.known_documents import known_documents
-from ledger.desk.forms.known_place import STREAMS, KnownPlace, Names
 from ledger.desk.forms.long_lists import under_headings
-from ledger.desk.forms.meetings import kinds_for
-from ledger.desk.forms.open_matters import open_within, takes
-from ledger.desk.forms.represented import representable_bodies
+from ledger.desk.forms.meetings import meeting_kinds_for
+from ledger.desk.forms.on_behalf import representable_bodies
+from ledger.desk.forms.open_matters import is_matter_offered, units_with_open_matter
 from ledger.inspection.signals.override_list import overrides_of_body
-from ledger.inspection.signals.overriding import override_said
+from ledger.inspection.signals.override_wording import describe_override
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import AnyRecorded, standing
@@ -65,31 +69,35 @@ from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.questions.answer import reason_of
 from ledger.questions.disagreements.dispute_list import arose_on
-from ledger.questions.disagreements.disputed import adverse_facts, ratings_of
+from ledger.questions.disagreements.disputed_facts import adverse_facts, ratings_of
 from ledger.questions.disagreements.ties import has_open_tie
-from ledger.questions.inspecting.entries import entered_for
+from ledger.questions.inspecting.proxy_entries import acts_entered_for
 from ledger.questions.organising.directory import (
     NamesView,
     bodies_of_kinds,
     names_over_time,
     people,
 )
-from ledger.questions.organising.officials import with_official
-from ledger.questions.organising.persons import seer, stored_names
+from ledger.questions.organising.officials import with_official_qualifier
+from ledger.questions.organising.persons import name_access_of, stored_names
 from ledger.questions.owed.debts import debts
-from ledger.questions.plain_words import for_officials, role_at
+from ledger.questions.plain_words import reword_for_officials, role_with_workplace
 from ledger.questions.working_year.calendar import calendar
-from ledger.questions.working_year.duties import UNDATED
-from ledger.rulebook.eligibility import condition_name, effect_of, to_confirm
+from ledger.questions.working_year.duties import DUTIES_OUTSIDE_CALENDAR
+from ledger.rulebook.eligibility import (
+    condition_name,
+    conditions_to_confirm,
+    describe_condition_effect,
+)
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.regulation import SHIPPED, regulation
 from ledger.rulebook.steps import agrees_at_conference
-from ledger.rulebook.total_line import before_name, is_total_only
+from ledger.rulebook.total_line import code_prefix, is_total_only
 from ledger.rulebook.unitemised import itemises_question, rest_of
 
-LATEST = 200
+MAX_EVENTS_OFFERED = 200
 """How many events a list offers at most, the latest first."""
-_QUOTED = 160
+_QUOTE_LENGTH = 160
 """How many characters of an event's free text its label quotes."""
 
 
@@ -111,23 +119,23 @@ WITHIN_UNIT: Mapping[str, tuple[str, ...]] = {
 """Things that a stream holds several of: the stream, and the topic of the event that begins one."""
 
 
-class Choices(KnownPlace):
+class Choices(FormContext):
     """What one role may choose in the form of one act, at the place that the act concerns."""
 
-    has = "đang có"
+    current_points_words = "đang có"
     """The words before a criterion's current points; correction forms override them."""
 
     def __init__(self, ledger: Ledger, actor: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
         super().__init__(ledger, actor, action, place)
-        self._found: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
+        self._options_by_kinds: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
         """Cached option lists by kinds, since every row of a long form needs the same ones."""
-        self._stated: dict[str, Scorecard | None] = {}
+        self._cards_with_group_points: dict[str, Scorecard | None] = {}
         """Cache by unit: its scorecard if that has points for a whole group of criteria."""
 
-    def of(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
+    def options(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
         """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
-        if kinds not in self._found:
+        if kinds not in self._options_by_kinds:
             wanted_kinds = [
                 kind for kind in kinds if len(kinds) == 1 or kind not in self._excluded_kinds()
             ]
@@ -139,16 +147,16 @@ class Choices(KnownPlace):
                 for group in self._groups_of_kind(kind)
                 if group.names
             )
-            self._found[kinds] = tuple(groups)
-        return self._found[kinds]
+            self._options_by_kinds[kinds] = tuple(groups)
+        return self._options_by_kinds[kinds]
 
     def span_all_clusters(self, unit_codes: Collection[str]) -> bool:
         """Return whether the units touch every cluster with scorecards, and there are several."""
-        homes = {unit: member.clusters[:1] for unit, member in self._members[1].items()}
+        # Here and below: a unit's first cluster is the one that it belongs to in this season.
+        homes = {unit: member.clusters[:1] for unit, member in self._directory.units.items()}
         scored_clusters = {cluster for unit in self._stages for cluster in homes.get(unit, ())}
-        return len(scored_clusters) > 1 and scored_clusters <= {
-            home for unit in unit_codes for home in homes.get(unit, ())
-        }
+        touched_clusters = {cluster for unit in unit_codes for cluster in homes.get(unit, ())}
+        return len(scored_clusters) > 1 and scored_clusters <= touched_clusters
 
     def criteria_for(self, unit: str, *, all_clusters: bool) -> tuple[ChoiceGroup, ...]:
         """Return the criteria to offer in a row about `unit`.
@@ -156,41 +164,38 @@ class Choices(KnownPlace):
         If the command accepts units of other clusters, such a unit gets its own cluster's
         criteria.
         """
-        _, units = self._members
+        _, units = self._directory
         home_cluster = units[unit].clusters[:1] if unit in units else ()
         is_here = unit in self._cluster_units or not (home_cluster or all_clusters)
-        if is_here or not self._action.offer.outsiders:
-            return self.of("criterion")
+        if is_here or not self._action.offer.names_outsiders:
+            return self.options("criterion")
         return tuple(
             group for code in home_cluster or self._clusters() for group in self._criteria_in(code)
         )
 
     def _criteria_in(self, cluster: str) -> tuple[ChoiceGroup, ...]:
-        if (key := ("criterion", cluster)) not in self._found:
+        if (key := ("criterion", cluster)) not in self._options_by_kinds:
             cluster_choices = Choices(
-                self._ledger, self._by, self._action, self._place | {"cluster": cluster}
+                self._ledger, self._actor, self._action, self._place | {"cluster": cluster}
             )
-            name, _ = self._members[0][cluster]
-            self._found[key] = tuple(
+            name = self._directory.clusters[cluster].name
+            self._options_by_kinds[key] = tuple(
                 ChoiceGroup(", ".join(filter(None, (name, group.heading))), group.names)
-                for group in cluster_choices.of("criterion")
+                for group in cluster_choices.options("criterion")
             )
-        return self._found[key]
+        return self._options_by_kinds[key]
 
     def reprimands_from(self, batch: str) -> tuple[ChoiceGroup, ...]:
         """Return the reprimands, one batch first: each batch numbers its documents anew."""
-        heading = _BATCH.format(batch_named(batch))
-        return tuple(sorted(self.of("reprimand"), key=lambda group: group.heading != heading))
+        heading = _BATCH.format(batch_label(batch))
+        return tuple(sorted(self.options("reprimand"), key=lambda group: group.heading != heading))
 
-    def absent(self) -> frozenset[str]:
+    def absent_kinds(self) -> frozenset[str]:
         """Return the kinds of things of which the season has none yet."""
-        topics = {
-            recorded.topic
-            for history in self._ledger.journal.below(
-                Conduct.stream_prefix(self.season), Matters.stream_prefix(self.season)
-            ).values()
-            for recorded in standing(history)
-        }
+        histories = self._ledger.journal.below(
+            Conduct.stream_prefix(self.season), Matters.stream_prefix(self.season)
+        )
+        topics = {event.topic for history in histories.values() for event in standing(history)}
         absent_in_units = {kind for kind, (_, topic) in WITHIN_UNIT.items() if topic not in topics}
         absent_streams = {
             kind
@@ -199,7 +204,7 @@ class Choices(KnownPlace):
         }
         return frozenset(absent_in_units | absent_streams)
 
-    def possible(
+    def filter_by_stage(
         self, groups: Sequence[ChoiceGroup], chosen_units: Container[str] = ()
     ) -> tuple[ChoiceGroup, ...]:
         """Filter out the units whose scorecard is at a stage that refuses the command.
@@ -209,53 +214,47 @@ class Choices(KnownPlace):
         """
         if not self.season or not self.stages:
             return tuple(groups)
-        return _filter_groups(groups, lambda unit: unit in chosen_units or self.takes(unit))
+        return _filter_groups(
+            groups, lambda unit: unit in chosen_units or self.is_stage_allowed(unit)
+        )
 
-    def fitting(self, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
+    def without_always_refused(self, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
         """Filter out options that `role.end`, `cluster.admit` or `cluster.merge` always refuse."""
         act, place_cluster = self._action.name, self._place.get("cluster")
         if act == "role.end":
-            return _filter_groups(groups, {body for body, _ in self._roles_had}.__contains__)
+            return _filter_groups(groups, {body for body, _ in self._past_roles}.__contains__)
         if place_cluster is None or act not in {"cluster.admit", "cluster.merge"}:
             return tuple(groups)
         clusters = self._ledger.states(Cluster)
         if act == "cluster.merge":
-            refused_codes = {
-                place_cluster,
-                *(code for code, cluster in clusters.items() if cluster.to_day),
-            }
+            ended_clusters = {code for code, cluster in clusters.items() if cluster.to_day}
+            refused_codes = {place_cluster, *ended_clusters}
         else:
             first_day = (place_cluster in clusters and clusters[place_cluster].from_day) or date.min
-            bindings = (
-                binding
-                for cluster in clusters.values()
-                if not cluster.to_day
-                for binding in cluster.memberships
-            )
-            refused_codes = {
-                binding.what
-                for binding in bindings
-                if binding.to_day is None and binding.from_day <= first_day
-            }
+            refused_codes = _members_ever_since(first_day, clusters.values())
         return _filter_groups(groups, lambda code: code not in refused_codes)
 
     @cached_property
-    def _roles_had(self) -> list[tuple[str, str]]:
+    def _past_roles(self) -> list[tuple[str, str]]:
         """Return the roles that the person of the place has or had, as body and role."""
         state = self._ledger.state(RoleBinding, self._place.get("person", ""))
         return [(binding.what.body, binding.what.role.value) for binding in state.bindings]
 
-    def open_to_act(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
+    def filter_ready(self, name: str, groups: Sequence[ChoiceGroup]) -> tuple[ChoiceGroup, ...]:
         """Filter the options for the path parameter `name` to those ready for the command."""
         if name == "unit":
             fit = self._units_concerned()
             return (
-                self.possible(groups) if fit is None else _filter_groups(groups, fit.__contains__)
+                self.filter_by_stage(groups)
+                if fit is None
+                else _filter_groups(groups, fit.__contains__)
             )
         if name not in STREAMS and name not in WITHIN_UNIT:
             return tuple(groups)
         ledger, act = self._ledger, self._action.name
-        return _filter_groups(groups, lambda code: takes(ledger, act, {**self._place, name: code}))
+        return _filter_groups(
+            groups, lambda code: is_matter_offered(ledger, act, {**self._place, name: code})
+        )
 
     def _units_concerned(self) -> Container[str] | None:
         """Return the units with an award or case for the command to act on; None if any will do."""
@@ -265,25 +264,29 @@ class Choices(KnownPlace):
         if (offer := self._action.offer).follows_award:
             ready = {unit for unit, award in self._awards.items() if offer.has_level(award)}
             return ready | {unit for unit, _ in self._owed_awards()}
-        begins = NEW_CODE in marks_in(self._action.hints[self._action.parameters[-1]], object)
-        return None if begins else open_within(self._ledger, act, self.season)
+        last_parameter_type = self._action.hints[self._action.parameters[-1]]
+        opens_new_case = NEW_CODE in marks_in(last_parameter_type, object)
+        return None if opens_new_case else units_with_open_matter(self._ledger, act, self.season)
 
     @property
-    def hindrance(self) -> str:
+    def blocking_stage(self) -> str:
         """Return the stage of the place's scorecard if it refuses the act; else empty."""
         unit = self._place.get("unit", "") if "unit" in self._action.parameters else ""
-        is_refused = unit and self.stages and not self.takes(unit)
+        is_refused = unit and self.stages and not self.is_stage_allowed(unit)
         return self._stages.get(unit, "EMPTY") if is_refused else ""
 
     @cached_property
     def documents(self) -> Names:
-        """Return the documents that the role's body sent with a file, by the file's SHA-256."""
-        documents = known_documents(self._ledger, self._by)
+        """Return the citations of the `known_documents`, by the SHA-256 of their files."""
+        documents = known_documents(self._ledger, self._actor)
         return {address: document.printed for address, document in documents.items()}
 
     @property
     def scorers(self) -> Names:
-        """Return who scores criteria, apart from single bodies, as people here call them."""
+        """Return labels for the generic scorers: the unit itself, its head, the standing body.
+
+        The head is left out if the regulation has no review.
+        """
         names = {code: leaders_called(name, self.cluster_kind) for code, name in _SCORERS.items()}
         if not self.rules.scoring.review:
             del names["HEAD"]
@@ -293,9 +296,9 @@ class Choices(KnownPlace):
         """Return the regulation that the season most likely adopts, and from which day."""
         return proposed_adoption(self._ledger, self.season, wanted_id)
 
-    def result_list(self) -> ResultList:
+    def result_list(self) -> ResultValidator:
         """Return the checker for a list of results that is entered today."""
-        return ResultList(self._ledger, self._ledger.today())
+        return ResultValidator(self._ledger, self._ledger.today())
 
     def _excluded_kinds(self) -> tuple[str, ...]:
         """Return the kinds to leave out: bodies in an act on units, units in an act on bodies."""
@@ -303,9 +306,9 @@ class Choices(KnownPlace):
 
     def names(self, *kinds: str) -> dict[str, str]:
         """Return the choices of some kinds as names by code, without their groups."""
-        return {code: name for group in self.of(*kinds) for code, name in group.names.items()}
+        return {code: name for group in self.options(*kinds) for code, name in group.names.items()}
 
-    def codes(self, hint: Any) -> Names:  # noqa: ANN401 — any annotation
+    def code_names(self, hint: Any) -> Names:  # noqa: ANN401 — any annotation
         """Return the names of the codes that a field takes, as far as the role can use them."""
         names = names_of(hint)
         accepted_codes = self._accepted_codes(names)
@@ -319,44 +322,51 @@ class Choices(KnownPlace):
         return local_name if local_name in self.rules.names.values() else name
 
     def _accepted_codes(self, names: Names) -> Container[str]:
-        """Return the codes of a list that the act takes from this role, at this place."""
-        act, role = self._action.name, self._by.role
+        """Recognise an enumeration by `names`; return the codes that the role may use here."""
+        act, role = self._action.name, self._actor.role
         if names == names_of(MeetingKind):
-            role = Role.HEAD if self.only_enters else role
-            kinds = kinds_for(role) if self.rules.scoring.review else frozenset(MeetingKind)
-            may_prepare = self.rules.scoring.agreed and not agrees_at_conference(self.rules)
-            return kinds if may_prepare else kinds - {MeetingKind.PREPARATORY}
-        if names == names_of(Authority) and role in {Role.CITY, Role.DISTRICT}:
-            return {role.value}
-        if names == names_of(Authority):
+            return self._meeting_kinds()
+        if names == names_of(Authority):  # who grants an award
+            if role in {Role.CITY, Role.DISTRICT}:  # an authority can name only itself
+                return {role.value}
             return {"CITY", "DISTRICT", *(award.granted_by for award in self.rules.awards)}
         if names == names_of(Role) and act in {"role.end", "erasure.order"}:
-            approving = {right.role.value for right in APPROVES if right.role}
-            return (
-                {past_role for _, past_role in self._roles_had} if act == "role.end" else approving
-            )
+            approver_roles = {right.role.value for right in APPROVER_RIGHTS if right.role}
+            return {name for _, name in self._past_roles} if act == "role.end" else approver_roles
         if names == names_of(CouncilOrDistrict) and act == "award.return-proposal":
             return names.keys() - {role.value}
         dispute = self._place.get("dispute") if names == OUTCOMES else None
         is_tied = dispute and has_open_tie(self._ledger.reckoning(), self.season, dispute)
-        return names.keys() - {"STANDS"} if is_tied else names
+        return names.keys() - {"STANDS"} if is_tied else names  # a tie has no result to stand
+
+    def _meeting_kinds(self) -> Container[str]:
+        """Return the kinds of meeting that the role may record under the season's regulation."""
+        role = Role.HEAD if self.is_clerk_only else self._actor.role  # a clerk enters a head's
+        kinds = meeting_kinds_for(role) if self.rules.scoring.review else frozenset(MeetingKind)
+        agrees_beforehand = self.rules.scoring.agreed and not agrees_at_conference(self.rules)
+        return kinds if agrees_beforehand else kinds - {MeetingKind.PREPARATORY}
 
     def _levels(self, *, requestable: bool = False) -> Names:
-        """Return the awards of the regulation, without those that the unit's own steps rule out."""
+        """Return the regulation's awards, narrowed to those on which the command can act now."""
         offer, rules = self._action.offer, self.rules
         names = {
             code: rules.award_name(code)
             for code in (rules.requestable if requestable else rules.rank)
         }
-        award = self._awards.get(self._place.get("unit", "")) if offer.levels else None
-        if award is None or offer.levels is None:
+        is_possible = offer.levels  # tests one level of a unit; None if the command takes any
+        unit_awards = self._awards.get(self._place.get("unit", "")) if is_possible else None
+        if unit_awards is None or is_possible is None:
             return names
-        recorded_names = {r.facts.level: r.facts.said.award(r.facts.level) for r in award.past}
-        all_names = recorded_names | names if offer.takes_back else names
+        recorded_names = {
+            event.facts.level: event.facts.display_names.award(event.facts.level)
+            for event in unit_awards.past
+        }
+        all_names = recorded_names | names if offer.accepts_earlier_rules else names
+        unit = unit_awards.code(2)
         possible_codes = {
             code
             for code in all_names
-            if offer.levels(award, code) or (award.code(2), code) in self._owed_awards()
+            if is_possible(unit_awards, code) or (unit, code) in self._owed_awards()
         }
         return {code: all_names[code] for code in rules.in_order(possible_codes)} or names
 
@@ -364,7 +374,9 @@ class Choices(KnownPlace):
         """Return the (unit, award level) pairs with an outstanding duty that this command meets."""
         ledger, action = self._ledger, self._action
         open_debts = (
-            debts(ledger.reckoning(), self.season, self.today) if action.offer.as_debtors else ()
+            debts(ledger.reckoning(), self.season, self.today)
+            if action.offer.only_for_duty_of
+            else ()
         )
         return {
             (debt.unit, debt.level)
@@ -373,7 +385,7 @@ class Choices(KnownPlace):
             if way.act == action.name
         }
 
-    def events(self, *topics: str) -> Names:
+    def event_labels(self, *topics: str) -> Names:
         """Return labels of the latest valid events of some topics, by position, latest first.
 
         A label quotes the author's reason, and names the unit unless the form is about one unit.
@@ -382,9 +394,9 @@ class Choices(KnownPlace):
         cluster = self._place.get("cluster")
 
         def is_in_scope(stream: str) -> bool:
-            if units and stream.startswith(_OF_UNITS) and stream.split("/")[2] not in units:
+            if units and stream.startswith(_PER_UNIT_STREAMS) and _subject_of(stream) not in units:
                 return False
-            return not (cluster and ClusterYear.owns(stream)) or stream.split("/")[2] == cluster
+            return _subject_of(stream) == cluster if cluster and ClusterYear.owns(stream) else True
 
         positions = [
             recorded.position
@@ -393,7 +405,7 @@ class Choices(KnownPlace):
             for recorded in standing(history)
             if recorded.topic.startswith(topics)
         ]
-        latest = self._ledger.journal.chosen(sorted(positions)[-LATEST:])
+        latest = self._ledger.journal.events_at(sorted(positions)[-MAX_EVENTS_OFFERED:])
         return {
             str(event.position): self._unit_prefix(event, units)
             + self._numbered_label(event)
@@ -401,11 +413,11 @@ class Choices(KnownPlace):
             for event in sorted(latest, key=lambda event: -event.position)
         }
 
-    def facts_against(self) -> tuple[ChoiceGroup, ...]:
+    def contestable_events(self) -> tuple[ChoiceGroup, ...]:
         """Return by unit the events that an eligibility dispute can contest; own unit first."""
         reckoning = self._ledger.reckoning()
         units = self.names("unit")
-        own_unit = self._place.get("on_behalf_of", self._by.body).partition(":")[0]
+        own_unit = self._place.get("on_behalf_of", self._actor.body).partition(":")[0]
         labels: dict[str, dict[str, str]] = {
             unit: {} for unit in (own_unit, *units) if unit in units
         }
@@ -418,6 +430,7 @@ class Choices(KnownPlace):
         for paper in self.reprimands_of(*units):
             if paper.withdrawal is not None or paper.unit not in labels:
                 continue
+            # One event can forward several reprimands of a unit; its label lists them all.
             unit_labels, position = labels[paper.unit], str(paper.forwarded)
             before = (
                 f"{unit_labels[position]}; "
@@ -427,20 +440,20 @@ class Choices(KnownPlace):
             unit_labels[position] = before + paper.document.printed
         return tuple(ChoiceGroup(units[unit], facts) for unit, facts in labels.items() if facts)
 
-    def led(self, text: str) -> str:
+    def with_leader_titles(self, text: str) -> str:
         """Return the text with leaders' titles adapted to the place: a cluster or a block."""
         return leaders_called(text, self.cluster_kind)
 
     def group_events(self, events: Names) -> tuple[ChoiceGroup, ...]:
         """Return a long list of events by unit, that of the place first; others by their kind."""
-        units = {code: unit.name for code, unit in self._members[1].items()}
+        units = {code: unit.name for code, unit in self._directory.units.items()}
 
         def headings() -> Names:
             by_position = {}
-            for recorded in self._ledger.journal.chosen([int(position) for position in events]):
+            for recorded in self._ledger.journal.events_at([int(position) for position in events]):
                 kind, *codes = recorded.stream.split("/")
-                unit = units.get(codes[1]) if kind in _OF_UNITS else None
-                heading = unit or recorded.facts.called_in_short
+                unit = units.get(codes[1]) if kind in _PER_UNIT_STREAMS else None
+                heading = unit or recorded.facts.short_label
                 by_position[str(recorded.position)] = heading[:1].upper() + heading[1:]
             return by_position
 
@@ -454,33 +467,33 @@ class Choices(KnownPlace):
 
     def _clusters_of_organisations(self) -> Names:
         """Return for each party organisation the cluster of a unit that it covers or covered."""
-        clusters, units = self._members
+        clusters, units = self._directory
         cluster_names = {}
         for code, organisation in self._ledger.states(PartyOrganisation).items():
             for coverage in organisation.coverages:
                 unit = units.get(coverage.what)
                 for cluster in () if unit is None else unit.clusters:
                     if cluster in clusters:
-                        cluster_names[code] = clusters[cluster][0]
+                        cluster_names[code] = clusters[cluster].name
         return cluster_names
 
     def _unit_prefix(self, recorded: AnyRecorded, units: Names) -> str:
         kind, *codes = recorded.stream.split("/")
-        return f"{units[codes[1]]}: " if kind in _OF_UNITS and codes[1] in units else ""
+        return f"{units[codes[1]]}: " if kind in _PER_UNIT_STREAMS and codes[1] in units else ""
 
     def _quoted_reason(self, recorded: AnyRecorded) -> str:
         text = " ".join((reason_of(recorded.facts) or "").split())
-        return f": «{shorten(text, _QUOTED, placeholder='…')}»" if text else ""
+        return f": «{shorten(text, _QUOTE_LENGTH, placeholder='…')}»" if text else ""
 
-    def event(self, position: str) -> Names:
+    def event_label(self, position: str) -> Names:
         """Return one event's label by its position; empty if no event has that position."""
-        events = self._ledger.journal.chosen([int(position)]) if position.isdecimal() else []
+        events = self._ledger.journal.events_at([int(position)]) if position.isdecimal() else []
         return {str(event.position): self._numbered_label(event) for event in events}
 
     def _describe_event(self, recorded: AnyRecorded) -> str:
         """Return an event in words, with names and its day."""
         subjects = recorded.stream.split("/")[1:]
-        words = for_officials(
+        words = reword_for_officials(
             recorded.facts.words(), self._names, recorded.on, context_codes=subjects
         )
         day = viet_day(recorded.on)
@@ -502,10 +515,10 @@ class Choices(KnownPlace):
             elif kind in {"unit", "body", "council", "party-organisation", "season", "results"}:
                 yield f"{kind}/"
             elif kind:
-                unit = self._place.get("unit", "") if kind in _OF_UNITS else ""
+                unit = self._place.get("unit", "") if kind in _PER_UNIT_STREAMS else ""
                 yield f"{kind}/{season}/{unit}"
-            else:
-                yield from (f"{unit_kind}/{season}/" for unit_kind in _OF_UNITS)
+            else:  # the empty topic matches every event
+                yield from (f"{unit_kind}/{season}/" for unit_kind in _PER_UNIT_STREAMS)
 
     def _groups_of_kind(self, kind: str) -> Sequence[ChoiceGroup]:
         grouped_lists = {
@@ -516,7 +529,7 @@ class Choices(KnownPlace):
         }
         if kind in grouped_lists:
             return grouped_lists[kind]()
-        if kind == "criterion" and (groups := self.statable):
+        if kind == "criterion" and (groups := self.scorable_groups):
             return [ChoiceGroup("", self._criteria()), ChoiceGroup(_AS_A_WHOLE, groups)]
         if kind in WITHIN_UNIT:
             return [ChoiceGroup("", self._names_within_unit(kind))]
@@ -525,7 +538,7 @@ class Choices(KnownPlace):
         lists: Mapping[str, Callable[[], Names]] = {
             "season": lambda: self._seasons,
             "cluster": lambda: {} if self.records_session else self._clusters(),
-            "council": lambda: self._councils_named,
+            "council": lambda: self._council_names,
             "body": lambda: self._registers["body"],
             "behalf": self._represented_bodies,
             "entry": self._entries,
@@ -542,7 +555,7 @@ class Choices(KnownPlace):
             "matter-kind": lambda: {m.code: m.name for r in SHIPPED for m in regulation(r).matters},
             "duty": self._duties,
             "calendar-address": self._addresses,
-            "regulation": lambda: regulations_named(self._ledger, self._place.get("season", "")),
+            "regulation": lambda: regulation_labels(self._ledger, self._place.get("season", "")),
             "act": lambda: {a: row.says for a, row in TABLE.items() if DELEGATED in row.may},
             "scorer": lambda: {
                 **self.scorers,
@@ -554,9 +567,9 @@ class Choices(KnownPlace):
         return [ChoiceGroup(headings.get(kind, ""), lists[kind]())]
 
     @cached_property
-    def _reach(self) -> Of:
+    def _right_scope(self) -> RightScope:
         """Return the scope of the role's right to the command, such as `unit` or `ledger`."""
-        return next((r.of for r in self.rights if r.role is self._by.role), "ledger")
+        return next((r.scope for r in self.rights if r.role is self._actor.role), "ledger")
 
     def _only_own(self, names: Names, own: Sequence[str]) -> Names:
         """Return the names whose codes are in `own`; all of them if `own` is empty."""
@@ -564,73 +577,72 @@ class Choices(KnownPlace):
 
     def _units(self) -> list[ChoiceGroup]:
         """Return the units by cluster; those of the act's own cluster come first."""
-        clusters, units = self._members
-        if self._reach == "unit":
-            return [
-                ChoiceGroup(
-                    "", {code: unit.name for code, unit in units.items() if code == self._by.body}
-                )
-            ]
+        clusters, units = self._directory
+        if self._right_scope == "unit":
+            names = {code: unit.name for code, unit in units.items() if code == self._actor.body}
+            return [ChoiceGroup("", names)]
         if self._action.name == "dispute.notify" and "dispute" in self._place:
-            return [
-                ChoiceGroup(
-                    "",
-                    {code: units[code].name for code in self.members_of_dispute if code in units},
-                )
-            ]
+            names = {code: units[code].name for code in self.members_of_dispute if code in units}
+            return [ChoiceGroup("", names)]
         allowed_clusters = self._clusters()
-        own_cluster = (
-            self._place.get("cluster")
-            or next(
-                (cluster for cluster in units[self._place["unit"]].clusters if cluster in clusters),
-                None,
-            )
-            if self._place.get("unit") in units
-            else self._place.get("cluster")
-        )
+        own_cluster = self._cluster_of_place()
         if own_cluster and own_cluster in allowed_clusters and self._is_on_members:
-            members = {
-                code: unit.name for code, unit in units.items() if own_cluster in unit.clusters
-            }
-            if "season" in self._action.parameters and self.season:
-                place = {"season": self.season, "cluster": own_cluster}
-                roster = resolve(self._ledger, place, self.today, strict=False).roster
-                members = {unit: name for unit, name in members.items() if unit in roster}
-            return [ChoiceGroup(clusters[own_cluster][0], members)]
+            members = self._member_names(own_cluster)
+            return [ChoiceGroup(clusters[own_cluster].name, members)]
         order = sorted(allowed_clusters, key=lambda cluster: cluster != own_cluster)
         groups = [
             ChoiceGroup(
-                clusters[cluster][0],
+                clusters[cluster].name,
                 {code: unit.name for code, unit in units.items() if cluster in unit.clusters[:1]},
             )
             for cluster in order
         ]
-        loose = {code: unit.name for code, unit in units.items() if not unit.clusters}
-        return [*groups, ChoiceGroup("Chưa thuộc cụm, khối nào", loose)]
+        in_no_cluster = {code: unit.name for code, unit in units.items() if not unit.clusters}
+        return [*groups, ChoiceGroup("Chưa thuộc cụm, khối nào", in_no_cluster)]
+
+    def _cluster_of_place(self) -> str | None:
+        """Return the cluster that the place names, or else that of the place's unit."""
+        clusters, units = self._directory
+        cluster = self._place.get("cluster")
+        if cluster or self._place.get("unit") not in units:
+            return cluster
+        unit_clusters = units[self._place["unit"]].clusters
+        return next((code for code in unit_clusters if code in clusters), None)
+
+    def _member_names(self, cluster: str) -> Names:
+        """Return a cluster's units; for an act in a season, only those on that season's roster."""
+        units = self._directory.units
+        members = {code: unit.name for code, unit in units.items() if cluster in unit.clusters}
+        if "season" not in self._action.parameters or not self.season:
+            return members
+        place = {"season": self.season, "cluster": cluster}
+        roster = resolve(self._ledger, place, self.today, strict=False).roster
+        return {unit: name for unit, name in members.items() if unit in roster}
 
     @property
     def _is_on_members(self) -> bool:
         """Return whether the act is on a cluster, and refuses units that are not its members."""
-        return "cluster" in self._action.parameters and not self._action.offer.outsiders
+        return "cluster" in self._action.parameters and not self._action.offer.names_outsiders
 
     @cached_property
     def behalf(self) -> Behalf | None:
         """Return for whom the role may submit the act; None if only for itself."""
-        if self.entered:
-            return Behalf(required=self.only_enters)
-        return next((r.behalf for r in self.rights if r.role is self._by.role), None)
+        if self.enterable_bodies:
+            return Behalf(required=self.is_clerk_only)
+        return next((r.behalf for r in self.rights if r.role is self._actor.role), None)
 
     @property
-    def reviewed(self) -> list[str]:
+    def reviewed_units(self) -> list[str]:
         """Return the units whose review is complete and whose scores are not agreed yet."""
         return [unit for unit in self.names("unit") if self._stages.get(unit) == "REVIEWED"]
 
     @property
-    def first_with_result(self) -> list[str]:
+    def early_result_units(self) -> list[str]:
         """Return the units that have a result of the review, as long as others still lack one."""
         stages = {unit: self._stages.get(unit) for unit in self.names("unit")}
-        ready = [unit for unit, stage in stages.items() if stage in WITH_RESULT]
-        return ready if {*stages.values()} - {*WITH_RESULT, "MISSING"} else []
+        ready = [unit for unit, stage in stages.items() if stage in STAGES_WITH_RESULT]
+        unfinished_stages = {*stages.values()} - {*STAGES_WITH_RESULT, "MISSING"}
+        return ready if unfinished_stages else []
 
     def bodies_of(self, kind: BodyKind) -> list[str]:
         """Return the names of the registered bodies of a kind."""
@@ -638,15 +650,16 @@ class Choices(KnownPlace):
 
     def _represented_bodies(self) -> Names:
         """Return the bodies for which the role may submit the act."""
-        if self.behalf is None or self.entered:
-            return self.entered
+        if self.behalf is None or self.enterable_bodies:
+            return self.enterable_bodies
         kinds = self.behalf.kinds or tuple(BodyKind)
         bodies = bodies_of_kinds(self._ledger, kinds)
-        with_council = self.behalf.council or not self.behalf.kinds
-        bodies |= self._councils_named if with_council else {}
-        if self._is_heads and self._own_paper:  # the act of a head or a deputy needs their paper
+        with_council = self.behalf.allows_council or not self.behalf.kinds
+        bodies |= self._council_names if with_council else {}
+        # Acting for a cluster's head or deputy needs a field in which to cite their document.
+        if self._heads_may_submit and self._own_paper:
             bodies = (
-                representable_bodies(self._ledger, self._by, self._action.name, self._place)
+                representable_bodies(self._ledger, self._actor, self._action.name, self._place)
                 | bodies
             )
         return bodies
@@ -656,55 +669,65 @@ class Choices(KnownPlace):
 
         Those to which it has already objected are left out.
         """
-        acts = entered_for(self._ledger, self._by.body)
-        unopposed_events = self._ledger.journal.chosen(
-            [a.event.position for a in acts if not a.objected]
+        acts = acts_entered_for(self._ledger, self._actor.body)
+        unopposed_events = self._ledger.journal.events_at(
+            [a.event.position for a in acts if not a.is_contested]
         )
-        reckoning, actor = self._ledger.reckoning(), self._by
-        return {
-            str(
-                override.event.position
-            ): f"Ghi đè: {override_said(override)} (số {override.event.position})"
-            for override in overrides_of_body(
-                reckoning, reckoning.states(Season), actor.body, [actor.role]
-            )
-            if all(r.by.body != actor.body for r in override.objections)
-        } | {str(r.position): self._numbered_label(r) for r in reversed(unopposed_events)}
+        reckoning, actor = self._ledger.reckoning(), self._actor
+        overrides = overrides_of_body(reckoning, reckoning.states(Season), actor.body, [actor.role])
+        labels = {}
+        for override in overrides:
+            if all(objection.by.body != actor.body for objection in override.objections):
+                position = override.event.position
+                labels[str(position)] = f"Ghi đè: {describe_override(override)} (số {position})"
+        for event in reversed(unopposed_events):
+            labels[str(event.position)] = self._numbered_label(event)
+        return labels
 
     @property
-    def _councils_named(self) -> dict[str, str]:
+    def _council_names(self) -> dict[str, str]:
         return {**self._only_own(self._registers["council"], self._councils)}
 
     def _registered_persons(self) -> Names:
         """Return the persons whose names the council's register holds, with or without a role."""
-        viewer = seer(self._ledger, self._by.person, self._ledger.today())
+        viewer = name_access_of(self._ledger, self._actor.person, self._ledger.today())
         names = stored_names(self._ledger, self._place.get("council", ""), viewer)
         return {person: f"{name} ({person})" for person, name in names.items()}
 
     def _persons(self, role: Role | None = None) -> Names:
-        """Return the persons by the roles that they have or had."""
-        _, units = self._members
+        """Return role holders, or only those of `role`, each labelled with the roles held."""
+        _, units = self._directory
         names = {code: unit.name for code, unit in units.items()} | self._registers["body"]
         names |= self._registers["council"]
         labels = {}
         for holder in people(self._ledger):
-            if holder.roles and (role is None or any(r.role is role for r in holder.roles)):
-                titles = (role_at(r.role.viet, names.get(r.body, r.body)) for r in holder.roles)
-                labels[holder.person] = with_official(
-                    self._ledger, "; ".join(dict.fromkeys(titles)), holder.person, self._by.person
+            if holder.roles and (
+                role is None or any(held_role.role is role for held_role in holder.roles)
+            ):
+                titles = (
+                    role_with_workplace(
+                        held_role.role.viet, names.get(held_role.body, held_role.body)
+                    )
+                    for held_role in holder.roles
+                )
+                labels[holder.person] = with_official_qualifier(
+                    self._ledger,
+                    "; ".join(dict.fromkeys(titles)),
+                    holder.person,
+                    self._actor.person,
                 )
         return labels
 
     def _council_members(self) -> list[ChoiceGroup]:
         """Return who can be a member of the council: persons, or the bodies that they come from."""
         bodies = self._registers["body"] if self._councils else {}
-        viewer = seer(self._ledger, self._by.person, self._ledger.today())
+        viewer = name_access_of(self._ledger, self._actor.person, self._ledger.today())
         registers = (stored_names(self._ledger, council, viewer) for council in self._councils)
         members = {
             code: name
             for register in registers
             for code, name in register.items()
-            if member_called(code)
+            if anonymous_member_label(code)
         }
         return [
             ChoiceGroup("Thành viên Hội đồng", {**members, **self._persons(Role.COUNCIL)}),
@@ -712,14 +735,17 @@ class Choices(KnownPlace):
         ]
 
     def _duties(self) -> Names:
-        """Return the duties of the cluster's year by the names that a reminder may use."""
+        """Return by code the names of the duties that a reminder to the cluster can be about."""
         if "cluster" not in self._place:
             return {}
         names = {}
         for duty in calendar(self._ledger, self.season, self._place["cluster"]).duties:
             code = duty.duty.partition("/")[0] if duty.unit else duty.duty
             names[code] = duty.name
-        return {**names, **{code: VIET_DUTY[code].capitalize() for code in sorted(UNDATED)}}
+        return {
+            **names,
+            **{code: VIET_DUTY[code].capitalize() for code in sorted(DUTIES_OUTSIDE_CALENDAR)},
+        }
 
     def _streams(self, kind: str) -> Names:
         """Return labels of the disputes, complaints, meetings or batches that the role may pick."""
@@ -728,17 +754,22 @@ class Choices(KnownPlace):
         if kind == "meeting":
             labels = {code: labels[code] for code in self._meetings_since if code in labels}
         if kind == "meeting" and self.records_session:
-            kind_of = self._stream_labels(prefix, lambda r: getattr(r.facts, "kind", ""))
-            is_own = any(right.role is self._by.role for right in self.rights)
+            meeting_kinds = self._stream_labels(
+                prefix, lambda event: getattr(event.facts, "kind", "")
+            )
+            # In its own right the role records council sessions; otherwise, the other meetings.
+            wants_sessions = any(right.role is self._actor.role for right in self.rights)
             return {
                 code: label
                 for code, label in labels.items()
-                if (kind_of[code] == "COUNCIL") is is_own
+                if (meeting_kinds[code] == "COUNCIL") is wants_sessions
             }
-        if kind == "batch" and self.one_unit and "amount" in self._action.body.model_fields:
-            return self._batches_of_unit() or labels
-        if kind == "batch" or self._by.role not in {Role.MEMBER, *LEADS}:
+        if kind == "batch":
+            changes_unit_points = self.one_unit and "amount" in self._action.body.model_fields
+            return (self._batches_of_unit() or labels) if changes_unit_points else labels
+        if self._actor.role not in {Role.MEMBER, *LEADS}:
             return labels
+        # Units and their cluster's leaders may pick only what belongs to their own clusters.
         of_season = {"season": self.season}
         own_clusters = self._clusters()
         today = self._ledger.today()
@@ -756,7 +787,7 @@ class Choices(KnownPlace):
             if paper.season == self.season:
                 by_batch.setdefault(paper.batch, []).append(paper.document.printed)
         return {
-            code: f"{batch_named(code)} ({', '.join(papers)})" for code, papers in by_batch.items()
+            code: f"{batch_label(code)} ({', '.join(papers)})" for code, papers in by_batch.items()
         }
 
     @property
@@ -774,7 +805,7 @@ class Choices(KnownPlace):
         ]
 
     def _addresses(self) -> Names:
-        """Return the secret addresses of the calendar that the role may revoke, by their hashes."""
+        """Return labels of the calendar addresses that the role may revoke, by secret's hash."""
         stream = CalendarFeed.stream_id(self.season, self._place.get("cluster"))
         history = self._ledger.journal.history(stream)
         in_use = dict(CalendarFeed.folded(stream, history).in_use)
@@ -784,7 +815,8 @@ class Choices(KnownPlace):
         return {
             event.facts.secret_sha256: self._numbered_label(event)
             for event in issue_events
-            if event.facts.secret_sha256 in in_use and may_revoke(self._by, event.facts.issued_to)
+            if event.facts.secret_sha256 in in_use
+            and may_revoke(self._actor, event.facts.issued_to)
         }
 
     def _names_within_unit(self, kind: str) -> Names:
@@ -799,22 +831,26 @@ class Choices(KnownPlace):
         }
 
     def _criteria(self) -> Names:
-        return {code: self.criterion_said(code) for code in self.leaves}
+        return {code: self.criterion_label(code) for code in self.leaves}
 
-    def criterion_said(self, code: str, unit: str = "") -> str:
-        """Return a criterion with its name, its maximum and the unit's present points."""
+    def criterion_label(self, code: str, unit: str = "") -> str:
+        """Return a criterion's name and maximum, with the points of the form's unit, if any.
+
+        `unit` selects whose version of the criterion is named. Without it, the label also lists
+        the units for which the code means another criterion.
+        """
         leaf = (self.leaves_of(unit).get(code) if unit else None) or self.leaves[code]
         figure = self.figures.get(code)
         most = f"{'trừ ' if leaf.type == 'penalty' else ''}tối đa {viet(leaf.max)}"
-        now = "" if figure is None else f", {self.has} {viet(figure)}"
-        others = "".join(
-            f"; với {', '.join(self.names_of_units.get(u, u) for u in units)} là «{name}»"
-            for name, units in ({} if unit else self.other_meanings.get(code, {})).items()
-        )
-        return f"{before_name(code, '. ')}{leaf.name} ({most}{now}){others}"
+        now = "" if figure is None else f", {self.current_points_words} {viet(figure)}"
+        others = ""
+        for name, units in ({} if unit else self.other_meanings.get(code, {})).items():
+            unit_names = ", ".join(self.names_of_units.get(other, other) for other in units)
+            others += f"; với {unit_names} là «{name}»"
+        return f"{code_prefix(code, '. ')}{leaf.name} ({most}{now}){others}"
 
     @cached_property
-    def statable(self) -> Names:
+    def scorable_groups(self) -> Names:
         """Return the criteria groups and the total, if the command accepts points for them."""
         body = self._action.body
         rows = filter(None, (row_model(field.annotation) for field in body.model_fields.values()))
@@ -825,27 +861,31 @@ class Choices(KnownPlace):
         names = {}
         for code, group in self.groups_of(self.one_unit).items():
             figure = card.figure(code, Layer.COUNCIL) if card else None
-            now = "" if figure is None else f" ({self.has} {viet(figure)})"
-            names[code] = before_name(code, ". ") + group.name + now
+            now = "" if figure is None else f" ({self.current_points_words} {viet(figure)})"
+            names[code] = code_prefix(code, ". ") + group.name + now
         return {code: name for code, name in names.items() if code not in self.leaves}
 
-    def itemising(self, unit: str, code: str) -> str:
+    def itemising_question(self, unit: str, code: str) -> str:
         """Return the question whether a change is already in its group's points, or "".
 
         It is needed where points were stated for a whole group without a breakdown by criterion.
         """
         code = (self.disputed_code if self.act == "dispute.settle" else code) or ""
-        if unit and unit not in self._stated:
-            self._stated[unit] = self.card_with_groups(unit) if self.card_of(unit).groups else None
-        card = self._stated.get(unit)
-        for group in card.unitemised_groups(code, Layer.COUNCIL) if card and code else ():
+        if unit and unit not in self._cards_with_group_points:
+            self._cards_with_group_points[unit] = (
+                self.card_with_groups(unit) if self.card_of(unit).groups else None
+            )
+        card = self._cards_with_group_points.get(unit)
+        if not card or not code:
+            return ""
+        for group in card.unitemised_groups(code, Layer.COUNCIL):  # only the first is asked about
             return itemises_question(group, viet_signed(self.figures_of(unit)[rest_of(group)]))
         return ""
 
     def name_of_line(self, unit: str, code: str) -> str:
         """Return the name of a unit's criterion, of a group of them, or of the total."""
         line = self.leaves_of(unit).get(code) or self.groups_of(unit)[code]
-        return before_name(code, ". ") + line.name
+        return code_prefix(code, ". ") + line.name
 
     def new_code(self, act: str, today: date | None = None, *, nth: int = 0) -> str:
         """Return a free code for something new, such as TT-02 after TT-01.
@@ -858,18 +898,18 @@ class Choices(KnownPlace):
         if act == "person":
             return person_code()
         if act == "season.open":
-            year, used_codes = self._ledger.today().year, {*self._used_codes("season")}
-            return next(code for number in count(year) if (code := str(number)) not in used_codes)
+            years = map(str, count(self._ledger.today().year))
+            used_codes = {*self._used_codes("season")}
+            return next(year for year in years if year not in used_codes)
         offer = self._action.offer if act == "new" else offer_of(act)
-        default_numbering = (offer.numbered, offer.creates[0]) if offer.numbered else ("MOI", "")
+        default_numbering = (
+            (offer.code_prefix, offer.creates[0]) if offer.code_prefix else ("MOI", "")
+        )
         prefix, kind = _NUMBERED_PARTS.get(act, default_numbering)
         if not (used_codes := {*self._used_codes(kind)}):  # each row of a long list asks
             return f"{prefix}-{nth + 1:02d}"
-        free_codes = (
-            new_code
-            for number in count(1)
-            if (new_code := f"{prefix}-{number:02d}") not in used_codes
-        )
+        candidates = (f"{prefix}-{number:02d}" for number in count(1))
+        free_codes = (code for code in candidates if code not in used_codes)
         return next(islice(free_codes, nth, None))
 
     def free_batch(self, code: str) -> str:
@@ -880,11 +920,9 @@ class Choices(KnownPlace):
         used_codes = {*self._used_codes("batch")}
         if code not in used_codes:
             return code
-        return next(
-            next_code
-            for number in count(2)
-            if (next_code := f"{code[:7]}-{number}") not in used_codes
-        )
+        month = code[:7]
+        candidates = (f"{month}-{number}" for number in count(2))
+        return next(candidate for candidate in candidates if candidate not in used_codes)
 
     def _used_codes(self, kind: str) -> Iterable[str]:
         """Yield the codes already used for a kind of thing, including voided ones."""
@@ -903,7 +941,7 @@ class Choices(KnownPlace):
 
     def _criteria_groups(self) -> Names:
         return {
-            group.code(3): _GROUP.format(len(group.sets[group.latest].criteria))
+            group.code(3): _GROUP.format(len(group.sets[group.latest_version].criteria))
             for group in self._sets
         }
 
@@ -916,22 +954,38 @@ class Choices(KnownPlace):
                 titles = Counter(papers.values())  # a letter with two kinds stands twice
                 for code in (code for code in papers if titles[papers[code]] > 1):
                     papers[code] += f" ({names_of(ReprimandKind)[batch.documents[code].kind]})"
-                groups.append(ChoiceGroup(_BATCH.format(batch_named(batch.code(2))), papers))
+                groups.append(ChoiceGroup(_BATCH.format(batch_label(batch.code(2))), papers))
         return groups
 
     def _conditions(self) -> Names:
-        """Return what is asked about a unit, each with what it does and its clause, quoted."""
+        """Return the conditions to confirm for a unit, each with its effect and quoted clause."""
         rules, labels = self.rules, {}
-        for condition in to_confirm(rules):
-            effect, text = effect_of(condition, rules), rules.clause(condition.clause).text
-            summary = f"{condition_name(condition)}{f': {effect}' if effect else ''}"
-            labels[condition.code] = (
-                f"{summary} ({rules.cited(condition.clause)}{f': «{text}»' if text else ''})"
-            )
+        for condition in conditions_to_confirm(rules):
+            effect = describe_condition_effect(condition, rules)
+            text = rules.clause(condition.clause).text
+            summary = condition_name(condition) + (f": {effect}" if effect else "")
+            quotation = f": «{text}»" if text else ""
+            labels[condition.code] = f"{summary} ({rules.citation(condition.clause)}{quotation})"
         return labels
 
     def _dossier_items(self) -> Names:
         return {item.code: item.name for item in self.guidance.items}
+
+
+def _subject_of(stream: str) -> str:
+    """Return the unit or cluster in a stream id of the form `<kind>/<season>/<subject>`."""
+    return stream.split("/")[2]
+
+
+def _members_ever_since(first_day: date, clusters: Iterable[Cluster]) -> set[str]:
+    """Return the units that have been in one still existing cluster from `first_day` on."""
+    open_clusters = (cluster for cluster in clusters if not cluster.to_day)
+    return {
+        membership.what
+        for cluster in open_clusters
+        for membership in cluster.memberships
+        if membership.to_day is None and membership.from_day <= first_day
+    }
 
 
 def _filter_groups(
@@ -950,7 +1004,7 @@ _NUMBERED_PARTS = {
     "group": ("NHOM", "group"),
 }  # fmt: skip
 """By path parameter or list field: the prefix of a new code, and the kind of thing it names."""
-_OF_UNITS = ("scorecard", "conduct", "award", "matter", "evidence", "inquiry")
+_PER_UNIT_STREAMS = ("scorecard", "conduct", "award", "matter", "evidence", "inquiry")
 """Kinds of streams with one for each unit in each season."""
 _SCORERS = {
     "SELF": "Chính đơn vị",

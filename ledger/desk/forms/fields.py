@@ -1,10 +1,12 @@
 """Build the fields of a form from the pydantic model of a command's request body.
 
-A field's name is its path in the body, such as `lines.0.points`, so typed values,
-validation errors (faults) and the page all use the same name. To draw a field is to build
-its `FormField`. A fold is a collapsed section of the page, a paper a cited source document,
-and the standing body the council's secretariat, which can enter commands for other
-organisations.
+A field's name is its path in the body, such as `lines.0.points`, so typed values, validation errors
+(faults) and the page all use the same name. To draw a field is to build its `FormField`. The widget
+follows from the field's type and its `Annotated` metadata (marks); some fields are special by name.
+`Choices` supplies the options that the user's role has in this form, such as units or criteria.
+
+A fold is a collapsed section of the page, an act a command, and a paper a cited source document.
+The standing body is the council's secretariat, which can enter commands for other organisations.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -19,12 +21,19 @@ from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
 from ledger.acts.awarding.party import RatedUnit
-from ledger.acts.needed import Needed, NeededWhen
 from ledger.acts.organising.new_codes import person_code
+from ledger.acts.required_fields import Needed, NeededWhen
 from ledger.desk.forms.choices import ChoiceGroup, Choices
-from ledger.desk.forms.form_fields import GIVEN, SCORED, Filled, FormField, FormRow, every
-from ledger.desk.forms.hints import beyond_label
-from ledger.desk.forms.matter_fields import as_objection, by_kind
+from ledger.desk.forms.dispute_fields import layout_as_objection, layout_by_dispute_kind
+from ledger.desk.forms.form_fields import (
+    PREFILLED_MARKER,
+    SCORE_SUFFIXES,
+    FormField,
+    FormInput,
+    FormRow,
+    walk_fields,
+)
+from ledger.desk.forms.hints import trim_repeated_label
 from ledger.desk.forms.reprimand_fields import with_reprimands
 from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
@@ -35,18 +44,18 @@ from ledger.kernel.fields import (
     Called,
     NeverChosen,
     Topics,
+    bare_type,
+    caption_of,
     marks_of,
-    names_something,
-    plain,
-    words_of,
+    referenced_kinds,
 )
-from ledger.kernel.values import KEPT_FILE, DayMark, DocumentRef
+from ledger.kernel.values import STORED_FILE, DayMark, DocumentRef
 from ledger.rulebook.formulas import Lookup, PassFail
 from ledger.rulebook.leadership import leaders_called
 from ledger.rulebook.total_line import TOTAL_LINE, TOTAL_NAME
-from ledger.rulebook.unitemised import ITEMISES
+from ledger.rulebook.unitemised import ITEMISES_OPTIONS
 
-_LONG = frozenset(
+_TEXT_AREA_FIELDS = frozenset(
     {"reason", "reasons", "content", "explanation", "statement", "conclusion", "note", "dissent",
      "question", "answer"}
 )  # fmt: skip
@@ -63,21 +72,21 @@ OWN_ADDRESS = "secret_sha256"
 """The field for the hash of a secret that the desk makes, and shows to its author only."""
 _LEFT_OUT = frozenset({"sha256", SEEN, "corrects", "late", "keep_agreed"})
 """Fields that nobody fills in on a page."""
-_OF_CLERKS = ("represented", "source")
+_CLERK_FIELDS = ("represented", "source")
 """Fields that a form has only where it knows that the standing body enters the act."""
 _ABOUT_CODES = re.compile(r"(Mã|Số của) [^.]*\.\s*")
 """Sentences of hints that describe codes: where something is chosen by name, they would mislead."""
-_RADIOS = 6
+_MAX_RADIOS = 6
 """The most options shown as radio buttons; more become a drop-down list."""
 _PRINTED = "Loại, số và ngày"
-"""What a document is called within its own field."""
+"""The label of a document's one-line citation: «kind, number and date»."""
 _BEHALF = "Nơi đã làm việc này."
 _BEHALF_OR_OWN = f"{_BEHALF} Để trống nếu là chính cơ quan anh/chị."
 _MONTH = "month"
 """A batch of reprimands takes it from its papers, so a form does not require it."""
-_OF_EVERY_ACT = {"on": "Ngày của việc", "on_behalf_of": "Ghi thay cho"}
+_COMMON_LABELS = {"on": "Ngày của việc", "on_behalf_of": "Ghi thay cho"}
 """Labels of the fields that all commands have, the same as on check pages and event lists."""
-_LIKE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
+_DOCUMENT_EXAMPLE = "Ví dụ: Quyết định số 77/QĐ-UBND ngày 05/12/2024"
 _CODE_LABELS = {"Mã": "Tên", "Mã văn bản": "Văn bản", "Mã nơi xếp loại": "Nơi xếp loại trong sổ"}
 """Replacement labels for fields in which a code is picked by name."""
 _ABOUT_RATER = frozenset({"rated_by_body", "evaluator"})
@@ -86,7 +95,7 @@ _ITEMISES = "itemises"
 _YES_NO = {"1": "Có", "0": "Không"}
 _SHORTER = {"area": "line", "radio": "select"}
 """The compact widget that replaces a larger one in a table row."""
-_ABOUT = (".organisation", ".criterion", ".cluster")
+_SUBJECT_SUFFIXES = (".organisation", ".criterion", ".cluster")
 """Name endings of the fields that identify a table row and give it its title."""
 _FOLLOWING_THE_ROW = frozenset({"covers"})
 """Fields left out of a titled row, because by default they follow from its subject."""
@@ -94,7 +103,7 @@ _FOLLOWING_THE_ROW = frozenset({"covers"})
 
 def draw_fields(
     model: type[BaseModel],
-    form_input: Filled,
+    form_input: FormInput,
     within: str = "",
     choices: Choices | None = None,
     only: Collection[str] = (),
@@ -104,24 +113,25 @@ def draw_fields(
     `within` is the name prefix of a nested model. `only` limits the result to some field
     names.
     """
-    drawing = _Drawing(form_input, choices)
+    builder = _FieldBuilder(form_input, choices)
 
     def is_asked_for(name: str, field: FieldInfo) -> bool:
         if name in _LEFT_OUT and not (name == SEEN and field.is_required()):
             return False
         if only and name not in only:
             return False
-        return bool(within) or name not in (choices.needless if choices else _OF_CLERKS)
+        if within:  # only top-level fields can be unused by a role
+            return True
+        return name not in (choices.unused_fields if choices else _CLERK_FIELDS)
 
     fields = (
-        drawing.field(f"{within}{name}", field)
+        builder.field(f"{within}{name}", field)
         for name, field in model.model_fields.items()
         if is_asked_for(name, field)
     )
-    # Only the form that raises a dispute has `claimed`. Unless it is about a score, it asks for
-    # the kind of dispute.
-    asks_kind = "claimed" in model.model_fields and form_input.value("kind") != "SCORE"
-    # That form gives the disputed fact other choices.
+    raises_dispute = "claimed" in model.model_fields  # no other form has this field
+    asks_kind = raises_dispute and form_input.value("kind") != "SCORE"
+    # Drop idle fields (optional lists without options). `disputed` gets its options later.
     active_fields = [f for f in fields if not f.is_idle or (asks_kind and f.name == "disputed")]
     shown_fields = _with_rater_folded(active_fields)
     if within:
@@ -129,10 +139,10 @@ def draw_fields(
     if choices and choices.file_needed:
         shown_fields = with_file_needed(shown_fields, choices.paper_needed)
     ranked_fields = _with_day_placed(sorted(shown_fields, key=_rank))
-    if "claimed" in model.model_fields and not asks_kind:
-        return as_objection(shown_fields)
+    if raises_dispute and not asks_kind:  # an objection to a score
+        return layout_as_objection(shown_fields)
     if asks_kind and choices and not only:
-        return by_kind(ranked_fields, choices)
+        return layout_by_dispute_kind(ranked_fields, choices)
     return with_reprimands(ranked_fields, form_input, choices) if choices else ranked_fields
 
 
@@ -165,7 +175,7 @@ def _with_day_placed(fields: Sequence[FormField]) -> tuple[FormField, ...]:
 
 
 def _with_rater_folded(fields: Sequence[FormField]) -> tuple[FormField, ...]:
-    """Return fields in which the body that rated is asked for once; more about it is folded."""
+    """Move the details about the party body that gave a rating into one collapsed section."""
     rater_fields = tuple(field for field in fields if field.name in _ABOUT_RATER)
     shown_fields: list[FormField] = []
     for field in fields:
@@ -178,91 +188,102 @@ def _with_rater_folded(fields: Sequence[FormField]) -> tuple[FormField, ...]:
     return tuple(shown_fields)
 
 
-class _Drawing:
+class _FieldBuilder:
     """Draws the fields of one form."""
 
-    def __init__(self, form_input: Filled, choices: Choices | None) -> None:
-        self._filled = form_input
+    def __init__(self, form_input: FormInput, choices: Choices | None) -> None:
+        self._input = form_input
         self._choices = choices
 
     def model(self, model: type[BaseModel], within: str) -> tuple[FormField, ...]:
-        return draw_fields(model, self._filled, within, self._choices)
+        return draw_fields(model, self._input, within, self._choices)
 
     def field(self, name: str, field: FieldInfo) -> FormField:
         """Return one field of a model with everything within it."""
-        words = words_of(field)
-        bare = plain(field.annotation)
-        last = name.rpartition(".")[2]
-        is_needed = field.is_required() or any(isinstance(m, Needed) for m in field.metadata)
-        is_needed = is_needed or (self._choices is not None and name == self._choices.paper_needed)
+        value_type = bare_type(field.annotation)
+        short_name = name.rpartition(".")[2]
+        has_needed_mark = any(isinstance(mark, Needed) for mark in field.metadata)
+        is_needed = field.is_required() or has_needed_mark or self._is_clerks_paper(name)
         groups = self._groups(name, field)
-        hint = _LIKE if last == "printed" else words.hint if words else ""
-        label = _PRINTED if last == "printed" else words.label if words else last
-        if label in _CODE_LABELS and groups is not None:
-            label = _CODE_LABELS[label]
-        label = _OF_EVERY_ACT.get(name, label)
-        hint = hint.replace(", nếu có.", ".")
-        wording = self._in_local_words({"label": label, "hint": hint})
-        cases = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
-        cases = [] if name == "source" or is_needed else cases
-        label, hint = wording["label"], " ".join([wording["hint"], *cases]).strip()
+        label, hint = self._label_and_hint(name, field, has_options=groups is not None)
+        needed_when = [mark.description for mark in field.metadata if isinstance(mark, NeededWhen)]
+        if is_needed or name == "source":
+            needed_when = []
+        hint = " ".join([hint, *needed_when]).strip()
         if groups is not None:
             hint = _ABOUT_CODES.sub("", f"{hint} ").strip()
         attributes: dict[str, Any] = {
             "name": name,
             "label": label,
-            "hint": beyond_label(hint, label),
+            "hint": trim_repeated_label(hint, label),
             "required": is_needed and name != _MONTH,
-            "faults": tuple(self._filled.faults.get(name, ())),
-            "seldom": last in _SELDOM and not (is_needed or cases),
-            "sometimes": bool(cases) or "Bắt buộc" in hint,
+            "faults": tuple(self._input.faults.get(name, ())),
+            "seldom": short_name in _SELDOM and not (is_needed or needed_when),
+            "sometimes": bool(needed_when) or "Bắt buộc" in hint,  # «Required if …»
             "names": _named_in(field),
         }
         if models := variants(field.annotation):
-            return self._union(models, name, attributes)
-        if get_origin(bare) is tuple:
-            return self._several(plain(get_args(bare)[0]), field, groups, attributes)
-        if isinstance(bare, type) and issubclass(bare, BaseModel):
-            kind = "document" if issubclass(bare, DocumentRef) else "record"
-            return FormField(kind=kind, parts=self.model(bare, f"{name}."), **attributes)
-        attributes["sometimes"] |= last in {"date", _MONTH}  # both are read from a paper's line
-        if last == _ITEMISES:
-            return self._itemises(self._filled.value(name), attributes)
-        return self._single(bare, field, groups, attributes)
+            return self._union_field(models, name, attributes)
+        if get_origin(value_type) is tuple:
+            return self._list_field(bare_type(get_args(value_type)[0]), field, groups, attributes)
+        if isinstance(value_type, type) and issubclass(value_type, BaseModel):
+            kind = "document" if issubclass(value_type, DocumentRef) else "record"
+            return FormField(kind=kind, parts=self.model(value_type, f"{name}."), **attributes)
+        attributes["sometimes"] |= short_name in {"date", _MONTH}  # read from a paper's line
+        if short_name == _ITEMISES:
+            return self._itemises(self._input.value(name), attributes)
+        return self._single_field(value_type, field, groups, attributes)
+
+    def _is_clerks_paper(self, name: str) -> bool:
+        return self._choices is not None and name == self._choices.paper_needed
+
+    def _label_and_hint(self, name: str, field: FieldInfo, *, has_options: bool) -> tuple[str, str]:
+        last = name.rpartition(".")[2]
+        if last == "printed":
+            label, hint = _PRINTED, _DOCUMENT_EXAMPLE
+        elif words := caption_of(field):
+            label, hint = words.label, words.hint
+        else:
+            label, hint = last, ""
+        if has_options:
+            label = _CODE_LABELS.get(label, label)
+        label = _COMMON_LABELS.get(name, label)
+        wording = self._in_local_words({"label": label, "hint": hint.replace(", nếu có.", ".")})
+        return wording["label"], wording["hint"]
 
     def _groups(self, name: str, field: FieldInfo) -> tuple[ChoiceGroup, ...] | None:
         """Return a field's options, or None if it takes free input."""
         if names := names_of(field.annotation):
             never = {code for mark in marks_of(field, NeverChosen) for code in mark.codes}
-            names = self._choices.codes(field.annotation) if self._choices else names
+            names = self._choices.code_names(field.annotation) if self._choices else names
             offered_names = {code: name for code, name in names.items() if code not in never}
             return (ChoiceGroup("", self._in_local_words(offered_names)),)
         if self._choices is None:
             return None
         if topics := next(marks_of(field, Topics), None):
-            return self._choices.group_events(self._choices.events(*topics.begin))
-        code = names_something(field)
-        if code is None:
+            return self._choices.group_events(self._choices.event_labels(*topics.prefixes))
+        reference = referenced_kinds(field)
+        if reference is None:
             return None
-        groups = self._in_row(self._choices, name[: name.rfind(".") + 1], code.kinds)
-        if code.kinds == ("person",):
+        row_prefix = name[: name.rfind(".") + 1]
+        groups = self._in_row(self._choices, row_prefix, reference.kinds)
+        if reference.kinds == ("person",):
             return (*groups, self._outsider(name, groups))
-        if "unit" in code.kinds:
-            groups = self._choices.possible(groups, self._filled.given)
-        return (
-            (*groups, self._new_in_form()) if "transfer" in name or name == "continuing" else groups
-        )
+        if "unit" in reference.kinds:
+            groups = self._choices.filter_by_stage(groups, self._input.all_values)
+        can_name_new_thing = "transfer" in name or name == "continuing"
+        return (*groups, self._new_in_form()) if can_name_new_thing else groups
 
     def _in_row(self, choices: Choices, row: str, kinds: Sequence[str]) -> tuple[ChoiceGroup, ...]:
         """Return the choices of a field, whose codes may depend on the unit or batch beside it."""
-        value = self._filled.value
+        value = self._input.value
         if kinds == ("criterion",):
             return choices.criteria_for(
                 value(f"{row}unit"), all_clusters=value("all_clusters") == "1"
             )
         if kinds == ("reprimand",):
             return choices.reprimands_from(value(f"{row}batch"))
-        return choices.fitting(choices.of(*kinds))
+        return choices.without_always_refused(choices.options(*kinds))
 
     def _in_local_words(self, names: Mapping[str, str]) -> dict[str, str]:
         """Return names as people say them in the cluster or block that the form is about."""
@@ -270,18 +291,20 @@ class _Drawing:
         return {code: leaders_called(name, kind) for code, name in names.items()}
 
     def _outsider(self, name: str, groups: Sequence[ChoiceGroup]) -> ChoiceGroup:
-        """Return a new code for a person who has no role, as most who are disciplined have none."""
-        code = self._filled.value(name)
+        """Return the option «another person», for someone without a role in the ledger.
+
+        Its code is the one already chosen for such a person, or else a new one.
+        """
+        code = self._input.value(name)
         if not code or any(code in group.names for group in groups):
             code = person_code()
         return ChoiceGroup("", {code: "Người khác, không có vai trò trong sổ"})
 
     def _new_in_form(self) -> ChoiceGroup:
         """Return the things that this same form creates, as targets of a transfer."""
-        code_fields = [key for key in self._filled.typed if re.fullmatch(r"new\.\d+\.code", key)]
-        new_names = {
-            self._filled.value(key): self._filled.value(key[:-4] + "name") for key in code_fields
-        }
+        code_fields = [key for key in self._input.typed if re.fullmatch(r"new\.\d+\.code", key)]
+        value = self._input.value
+        new_names = {value(key): value(key.removesuffix("code") + "name") for key in code_fields}
         if not code_fields and self._choices:
             new_names = {self._choices.new_code("new"): ""}
         labels = {
@@ -290,7 +313,7 @@ class _Drawing:
         }
         return ChoiceGroup("Lập mới trong phiếu này", labels)
 
-    def _single(
+    def _single_field(
         self,
         bare: Any,  # noqa: ANN401 — any annotation
         field: FieldInfo,
@@ -299,37 +322,38 @@ class _Drawing:
     ) -> FormField:
         """Return the field of a single value."""
         name = attributes["name"]
-        value = self._filled.value(name)
-        if self._choices and name not in self._filled.typed:
-            value = self._choices.likely_entry.get(name, "")
-        if (special := self._special(field, groups, value, attributes)) is not None:
+        value = self._input.value(name)
+        if self._choices and name not in self._input.typed:
+            value = self._choices.clerk_defaults.get(name, "")
+        if (special := self._special_field(field, groups, value, attributes)) is not None:
             return special
         is_new = NEW_CODE in marks_of(field, type(NEW_CODE)) and self._choices is not None
         if not value and is_new:
             value = self._proposed_code(name)
         if groups is None:
-            is_hidden = value and is_new and self._choices and self._choices.numbers_itself
-            kind = "hidden" if is_hidden else _kind(name, bare, field)
+            is_hidden = value and is_new and self._choices and self._choices.has_automatic_code
+            kind = "hidden" if is_hidden else _widget_kind(name, bare, field)
             return FormField(kind=kind, value=value, **attributes)
-        has_many = len(groups) > 1 or any(len(group.names) > _RADIOS for group in groups)
-        code = names_something(field)
-        is_award = code is not None and code.kinds[0].endswith("award")
-        is_radio = (
-            is_award or name == "entry" or bool(names_of(field.annotation))
-        ) and not has_many
+        has_many = len(groups) > 1 or any(len(group.names) > _MAX_RADIOS for group in groups)
+        reference = referenced_kinds(field)
+        is_award = reference is not None and reference.kinds[0].endswith("award")
+        suits_radio = is_award or name == "entry" or bool(names_of(field.annotation))
+        is_radio = suits_radio and not has_many
         codes = [code for group in groups for code in group.names]
-        # In a row or a record, a value says that the part applies: that is the author's choice.
-        is_open = "." not in name and name not in self._filled.typed
-        if attributes["required"] and len(codes) == 1 and is_open:
+        # Preselect the only option of a required field, but not in a row or nested record: a value
+        # there would say that the whole part applies, which is the author's choice.
+        may_preselect = "." not in name and name not in self._input.typed
+        if attributes["required"] and len(codes) == 1 and may_preselect:
             value = value or codes[0]
         if is_radio and groups and not attributes["required"]:
-            blank = next((w.blank for w in marks_of(field, Called) if w.blank), "Không nêu")
-            groups = (ChoiceGroup("", {"": blank, **groups[0].names}),)
+            # A radio button cannot be unticked, so add the option «Không nêu» (not stated).
+            blank_labels = (mark.blank for mark in marks_of(field, Called) if mark.blank)
+            groups = (ChoiceGroup("", {"": next(blank_labels, "Không nêu"), **groups[0].names}),)
         return FormField(
             kind="radio" if is_radio else "select", value=value, groups=groups, **attributes
         )
 
-    def _special(
+    def _special_field(
         self,
         field: FieldInfo,
         groups: tuple[ChoiceGroup, ...] | None,
@@ -338,24 +362,25 @@ class _Drawing:
     ) -> FormField | None:
         """Return the field if it needs a special widget, such as an upload; otherwise None."""
         name = attributes["name"]
-        if KEPT_FILE in marks_of(field, type(KEPT_FILE)):
+        if STORED_FILE in marks_of(field, type(STORED_FILE)):
             return self._upload(attributes)
         if name == SEEN:
             return FormField(kind="hidden", value=value, **attributes)
         if name == OWN_ADDRESS and groups is None:
-            shown_address = self._filled.value(f"{name}.shown")
+            shown_address = self._input.value(f"{name}.shown")
             return FormField(kind="address", value=value, values=(shown_address,), **attributes)
         if name == "on_behalf_of" and self._choices:
             behalf = self._choices.behalf
             attributes["required"] = bool(behalf and behalf.required)
-            is_usual = bool(behalf and (behalf.required or behalf.council))
-            hint = _BEHALF if attributes["required"] or not is_usual else _BEHALF_OR_OWN
+            is_usual = bool(behalf and (behalf.required or behalf.allows_council))
+            often_acts_for_itself = is_usual and not attributes["required"]
+            hint = _BEHALF_OR_OWN if often_acts_for_itself else _BEHALF
             attributes |= {"seldom": not is_usual, "hint": hint, "sometimes": False}
-            if behalf is None:
+            if behalf is None:  # the role can only act for itself
                 return FormField(kind="hidden", value=value, **attributes)
         # An empty box could not tell «no» from «not said».
         needs_answer = field.is_required() or field.default is True or name == "bonus_inside"
-        if plain(field.annotation) is bool and needs_answer:
+        if bare_type(field.annotation) is bool and needs_answer:
             value = value or ("1" if field.default is True else "")
             return FormField(
                 kind="radio", value=value, groups=(ChoiceGroup("", _YES_NO),), **attributes
@@ -368,13 +393,14 @@ class _Drawing:
         It is hidden unless there is something to ask, or it has an error.
         """
         row, choices = attributes["name"].removesuffix(_ITEMISES), self._choices
-        unit = self._filled.value(f"{row}unit") or (choices.one_unit if choices else "")
-        asks = choices.itemising(unit, self._filled.value(f"{row}criterion")) if choices else ""
-        if not (asks or attributes["faults"]):
-            return FormField(attributes["name"], "hidden", "", value=value)
-        attributes |= {"label": asks or attributes["label"], "hint": "", "sometimes": True}
+        unit = self._input.value(f"{row}unit") or (choices.one_unit if choices else "")
+        criterion = self._input.value(f"{row}criterion")
+        question = choices.itemising_question(unit, criterion) if choices else ""
+        if not (question or attributes["faults"]):
+            return FormField(attributes["name"], "hidden", label="", value=value)
+        attributes |= {"label": question or attributes["label"], "hint": "", "sometimes": True}
         return FormField(
-            kind="radio", value=value, groups=(ChoiceGroup("", ITEMISES),), **attributes
+            kind="radio", value=value, groups=(ChoiceGroup("", ITEMISES_OPTIONS),), **attributes
         )
 
     def _proposed_code(self, name: str) -> str:
@@ -386,18 +412,18 @@ class _Drawing:
         return self._choices.new_code(rows, nth=int(number))
 
     def _upload(self, attributes: dict[str, Any]) -> FormField:
-        """Return the field for a file, with the name and the head of the one that was sent."""
+        """Return a file field, with the uploaded file's name and citation, or files to reuse."""
         prefix = attributes["name"].rpartition(".")[0]
         name = f"{prefix}.upload"
-        upload = self._filled.files.get(name)
-        chosen_hash = self._filled.value(attributes["name"])
-        if self._choices and f"{prefix}.printed" not in self._filled.typed:
-            chosen_hash = chosen_hash or self._choices.likely_entry.get(attributes["name"], "")
+        upload = self._input.files.get(name)
+        chosen_hash = self._input.value(attributes["name"])
+        if self._choices and f"{prefix}.printed" not in self._input.typed:
+            chosen_hash = chosen_hash or self._choices.clerk_defaults.get(attributes["name"], "")
         groups = self._sent_before
         # A chosen file that is not among the choices would be lost.
         if chosen_hash and not any(chosen_hash in group.names for group in groups):
             groups += (ChoiceGroup("Đã chọn", {chosen_hash: "Tệp đã gửi cho văn bản này"}),)
-        faults = (*attributes["faults"], *self._filled.faults.get(name, ()))
+        faults = (*attributes["faults"], *self._input.faults.get(name, ()))
         hint = "Tệp PDF, ảnh chụp, Word hoặc Excel, tối đa 10 MB."
         return FormField(
             name,
@@ -405,7 +431,7 @@ class _Drawing:
             "Bản đã ký" if attributes["label"] == "Tệp" else attributes["label"],
             hint,
             value=upload.name if upload else "",
-            values=(chosen_hash, upload.line if upload else ""),
+            values=(chosen_hash, upload.citation if upload else ""),
             groups=() if upload else groups,
             faults=faults,
         )
@@ -413,12 +439,12 @@ class _Drawing:
     @cached_property
     def _sent_before(self) -> tuple[ChoiceGroup, ...]:
         """Return the files that can be chosen instead of sending them again."""
-        in_form = {file.sha256: file.name for file in self._filled.files.values()}
+        in_form = {file.sha256: file.name for file in self._input.files.values()}
         in_ledger = self._choices.documents if self._choices else {}
         groups = (ChoiceGroup("Trong phiếu này", in_form), ChoiceGroup("Đã ghi vào sổ", in_ledger))
         return tuple(group for group in groups if group.names)
 
-    def _several(
+    def _list_field(
         self,
         item: Any,  # noqa: ANN401 — any annotation
         field: FieldInfo,
@@ -429,73 +455,75 @@ class _Drawing:
         name = attributes["name"]
         if isinstance(item, type) and issubclass(item, BaseModel):
             within_row = any(step.isdecimal() for step in name.split("."))
-            has_rows = self._filled.below(f"{name}.") or attributes["required"] or not within_row
-            numbers = self._filled.rows(name) if has_rows else []
+            has_rows = (
+                self._input.names_under(f"{name}.") or attributes["required"] or not within_row
+            )
+            numbers = self._input.row_numbers(name) if has_rows else []
             rows = tuple(self._row(item, f"{name}.{n}.", n) for n in numbers)
             return FormField(kind="rows", rows=rows, **attributes)
-        values = tuple(self._filled.typed.get(name, ()))
-        items = (says for n, says in self._filled.faults.items() if _is_item(n, name))
-        attributes["faults"] += tuple(message for says in items for message in says)
+        values = tuple(self._input.typed.get(name, ()))
+        for faulty_name, messages in self._input.faults.items():
+            if _is_item(faulty_name, name):
+                attributes["faults"] += tuple(messages)
         if groups is None:
             return FormField(kind="lines", value="\n".join(values), **attributes)
-        if self._choices and any(marks_of(field, Topics)):  # only the latest events are offered
-            others = (
-                value for value in values if not any(value in group.names for group in groups)
-            )
-            chosen_events = {
-                position: says
-                for missing in others
-                for position, says in self._choices.event(missing).items()
-            }
-            groups = (ChoiceGroup("Đã chọn", chosen_events), *groups) if chosen_events else groups
+        if self._choices and any(marks_of(field, Topics)):
+            # Only the latest events are offered, so add older ones that are «Đã chọn» (chosen).
+            older_events: dict[str, str] = {}
+            for position in values:
+                if not any(position in group.names for group in groups):
+                    older_events.update(self._choices.event_label(position))
+            groups = (ChoiceGroup("Đã chọn", older_events), *groups) if older_events else groups
         kind = "ordered" if ORDERED in marks_of(field, type(ORDERED)) else "checks"
         return FormField(kind=kind, groups=groups, values=values, **attributes)
 
     def _row(self, item: type[BaseModel], prefix: str, number: int) -> FormRow:
         """Return one row of a list; if its subject is prefilled, a compact row with a title."""
         fields = self.model(item, prefix)
-        marker = f"{prefix}{GIVEN}"
-        preset = self._filled.value(marker)
-        if not any(name != marker for name in self._filled.below(prefix)):
-            preset = " ".join(field.name[len(prefix) :] for field in every(fields) if field.value)
+        preset = self._prefilled_names(fields, prefix)
         preset_names = {f"{prefix}{name}" for name in preset.split()}
-        ends = ".unit" if item is RatedUnit else _ABOUT
-        subjects = [
-            field for field in fields if field.name in preset_names and field.name.endswith(ends)
-        ]
+        suffixes = ".unit" if item is RatedUnit else _SUBJECT_SUFFIXES
+        preset_fields = [field for field in fields if field.name in preset_names]
+        subjects = [field for field in preset_fields if field.name.endswith(suffixes)]
         if not subjects or any(field.faults for field in subjects):
             return FormRow(number, fields, preset, faults=self._faults_of(prefix))
-        left_out = (
-            self._left_out(subjects[-1].value) if "key" in item.model_fields else _FOLLOWING_THE_ROW
-        )
-        if (
-            item is RatedUnit
-            and self._choices
-            and subjects[-1].value in self._choices.organisation_of
-        ):
-            left_out |= {"organisation_name"}
+
+        left_out = self._needless_in_titled_row(item, subject=subjects[-1].value)
         row_fields = tuple(
             FormField(field.name, "hidden", field.label, value=field.value)
             if field.name in preset_names and not field.faults
-            else _short(field)
+            else _compact(field)
             for field in fields
             if field.name.rpartition(".")[2] not in left_out
         )
-        title_fields = [field for field in fields if field.name in preset_names and field.choices]
+        title_fields = [field for field in preset_fields if field.choices]
+        title, unit_name = self._title_and_unit(title_fields, f"{prefix}unit")
+        return FormRow(number, row_fields, preset, title, self._faults_of(prefix), unit_name)
+
+    def _prefilled_names(self, fields: Sequence[FormField], prefix: str) -> str:
+        """Return the names of a row's fields that the program prefilled, separated by spaces."""
+        marker = f"{prefix}{PREFILLED_MARKER}"  # the hidden field that keeps this list
+        if any(name != marker for name in self._input.names_under(prefix)):
+            return self._input.value(marker)
+        # The row is new, so each of its values is a default.
+        return " ".join(field.name[len(prefix) :] for field in walk_fields(fields) if field.value)
+
+    def _needless_in_titled_row(self, item: type[BaseModel], subject: str) -> frozenset[str]:
+        """Return the fields that a row need not ask for, given the code of what it is about."""
+        is_self_score = "key" in item.model_fields
+        needless = self._unused_score_fields(subject) if is_self_score else _FOLLOWING_THE_ROW
+        if item is RatedUnit and self._choices and subject in self._choices.organisation_of:
+            return needless | {"organisation_name"}  # the unit's party organisation is known
+        return needless
+
+    def _title_and_unit(self, fields: Sequence[FormField], unit_field: str) -> tuple[str, str]:
+        """Return a row's title, made of `fields`, and the unit's name if the title has it."""
         if self._choices and self._choices.one_unit:  # the page's heading names it
-            title_fields = [field for field in title_fields if field.name != f"{prefix}unit"]
-        title = ": ".join(
-            self._value_label(field, self._filled.value(f"{prefix}unit")) for field in title_fields
-        )
-        unit = next(
-            (
-                field.choices.get(field.value, "")
-                for field in title_fields
-                if field.name == f"{prefix}unit"
-            ),
-            "",
-        )
-        return FormRow(number, row_fields, preset, title, self._faults_of(prefix), unit)
+            fields = [field for field in fields if field.name != unit_field]
+        unit = self._input.value(unit_field)
+        title = ": ".join(self._value_label(field, unit) for field in fields)
+        names = (field.choices.get(field.value, "") for field in fields if field.name == unit_field)
+        return title, next(names, "")
 
     def _value_label(self, field: FormField, unit: str) -> str:
         """Return the name of what a field holds; a criterion as the card of a unit has it."""
@@ -504,13 +532,13 @@ class _Drawing:
             and field.name.endswith(".criterion")
             and field.value in self._choices.leaves
         ):
-            return self._choices.criterion_said(field.value, unit)
+            return self._choices.criterion_label(field.value, unit)
         return {TOTAL_LINE: TOTAL_NAME, **field.choices}.get(field.value, field.value)
 
     def _faults_of(self, begins: str) -> tuple[str, ...]:
-        return tuple(self._filled.faults.get(begins.removesuffix("."), ()))
+        return tuple(self._input.faults.get(begins.removesuffix("."), ()))
 
-    def _left_out(self, criterion: str) -> frozenset[str]:
+    def _unused_score_fields(self, criterion: str) -> frozenset[str]:
         """Return the fields of a self-scored line that its criterion does not take."""
         leaf = self._choices.leaves.get(criterion) if self._choices else None
         match leaf.rule if leaf else None:
@@ -521,7 +549,7 @@ class _Drawing:
             case _:
                 return frozenset({"points", "key"})
 
-    def _union(
+    def _union_field(
         self, models: Sequence[type[BaseModel]], name: str, attributes: dict[str, Any]
     ) -> FormField:
         """Return a record that is of one of several kinds: the kind, and the fields of each."""
@@ -538,8 +566,8 @@ class _Drawing:
                 )
         kind = FormField(
             f"{name}.kind", "radio", attributes["label"], attributes["hint"],
-            value=self._filled.value(f"{name}.kind"), groups=(ChoiceGroup("", kinds),),
-            faults=tuple(self._filled.faults.get(f"{name}.kind", ())),
+            value=self._input.value(f"{name}.kind"), groups=(ChoiceGroup("", kinds),),
+            faults=tuple(self._input.faults.get(f"{name}.kind", ())),
         )  # fmt: skip
         return FormField(kind="union", parts=(kind, *parts), **attributes)
 
@@ -547,16 +575,16 @@ class _Drawing:
 def _named_in(field: FieldInfo) -> tuple[str, ...]:
     """Return the event topics or the kinds of things that a field refers to."""
     if topics := next(marks_of(field, Topics), None):
-        return topics.begin
-    return code.kinds if (code := names_something(field)) else ()
+        return topics.prefixes
+    return code.kinds if (code := referenced_kinds(field)) else ()
 
 
-def _short(field: FormField) -> FormField:
+def _compact(field: FormField) -> FormField:
     """Return the compact version of a field, for a table row."""
     return replace(
         field,
         hint="",
-        required=field.required or field.name.endswith(SCORED),
+        required=field.required or field.name.endswith(SCORE_SUFFIXES),
         kind=_SHORTER.get(field.kind, field.kind),
     )
 
@@ -570,7 +598,7 @@ def _is_item(name: str, list_name: str) -> bool:
     return name.rpartition(".")[0] == list_name and name.rpartition(".")[2].isdecimal()
 
 
-def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — any annotation
+def _widget_kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — any annotation
     """Return the kind of input widget for a single value."""
     last = name.rpartition(".")[2]
     if bare is bool:
@@ -583,7 +611,7 @@ def _kind(name: str, bare: Any, field: FieldInfo) -> str:  # noqa: ANN401 — an
         return "event" if EVENT in marks_of(field, type(EVENT)) else "count"
     if bare is Decimal:
         return "points"
-    return "area" if last in _LONG else "line"
+    return "area" if last in _TEXT_AREA_FIELDS else "line"
 
 
 def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any annotation
@@ -600,20 +628,22 @@ def variants(hint: Any) -> tuple[type[BaseModel], ...]:  # noqa: ANN401 — any 
     )
 
 
-def wrong_fields(fields: Sequence[FormField], row: str = "") -> Iterator[tuple[str, FormField]]:
+def fields_with_faults(
+    fields: Sequence[FormField], row: str = ""
+) -> Iterator[tuple[str, FormField]]:
     """Yield (title of the enclosing row, field) for each field that has errors."""
     for field in fields:
         if field.faults:
             yield row, field
-        yield from wrong_fields(field.parts, row)
+        yield from fields_with_faults(field.parts, row)
         for form_row in field.rows:
-            yield from wrong_fields(form_row.fields, form_row.title or row)
+            yield from fields_with_faults(form_row.fields, form_row.title or row)
 
 
-def elsewhere(fields: Sequence[FormField], form_input: Filled) -> dict[str, str]:
+def faults_outside_fields(fields: Sequence[FormField], form_input: FormInput) -> dict[str, str]:
     """Return the errors that belong to no single field, each with its row's name or ""."""
-    at_fields = {says for field in every(fields) for says in field.faults}
-    rows = {f"{field.name}.{row.number}" for field in every(fields) for row in field.rows}
+    at_fields = {says for field in walk_fields(fields) for says in field.faults}
+    rows = {f"{field.name}.{row.number}" for field in walk_fields(fields) for row in field.rows}
     row_by_message: dict[str, str] = {}
     for name, messages in form_input.faults.items():
         for says in messages:

@@ -13,14 +13,14 @@ from ledger.desk.drafts.uploads import Upload
 from ledger.desk.forms.choices import ChoiceGroup
 from ledger.kernel import patterns as re
 
-SCORED = (".points", ".measured", ".key")
+SCORE_SUFFIXES = (".points", ".measured", ".key")
 """Name endings of the fields that hold a row's score; tables do not label them as optional."""
 _IN_A_CELL = frozenset({"select", "line", "area", "points", "count", "day", "month", "event"})
 _COLUMNS = range(1, 7)
 """How many fields of the kinds `_IN_A_CELL` a row may have to be shown as a table line."""
 _MANY_ROWS, _ROWS_IN_A_FOLD = 20, 3
 """A list is folded by unit from this many rows, and this many rows per unit on average."""
-GIVEN = "_"
+PREFILLED_MARKER = "_"
 """Ends the name of a row's hidden field: which of its fields the desk filled in, not the person."""
 
 
@@ -65,25 +65,25 @@ class FormField:
 
     @property
     def is_optional(self) -> bool:
-        """Return whether its label says «nếu có». Every act has a day."""
+        """Return whether its label says «nếu có»; that of the effective date `on` never does."""
         return not (self.required or self.sometimes) and self.name != "on"
 
-    def within(self, form: str) -> FormField:
+    def in_form(self, form: str) -> FormField:
         """Return it and its parts with ids that no other form of the page has."""
-        return replace(self, form=form, parts=tuple(part.within(form) for part in self.parts))
+        return replace(self, form=form, parts=tuple(part.in_form(form) for part in self.parts))
 
     @property
-    def filled(self) -> bool:
+    def has_input(self) -> bool:
         """Return whether something was typed or is wrong in it, so that its fold must be open."""
-        return any(part.value or any(part.values) or part.faults for part in every([self]))
+        return any(part.value or any(part.values) or part.faults for part in walk_fields([self]))
 
     @property
     def is_wrong(self) -> bool:
         """Return whether something in it must be corrected."""
-        return any(part.faults for part in every([self]))
+        return any(part.faults for part in walk_fields([self]))
 
     @property
-    def folds(self) -> Mapping[str, Sequence[FormRow]]:
+    def rows_by_unit(self) -> Mapping[str, Sequence[FormRow]]:
         """Return the error-free rows of a long list by unit, for one collapsed section each.
 
         It is empty where all rows are shown one below the other.
@@ -105,7 +105,7 @@ class FormField:
     def is_idle(self) -> bool:
         """Return whether it is an optional, unfilled list without options, and so can be hidden."""
         lacks_choices = self.kind in {"select", "checks", "ordered"} and not self.choices
-        return lacks_choices and not (self.required or self.filled)
+        return lacks_choices and not (self.required or self.has_input)
 
     @property
     def choices(self) -> Mapping[str, str]:
@@ -118,7 +118,7 @@ class FormRow(NamedTuple):
 
     number: int
     fields: tuple[FormField, ...]
-    given: str
+    prefilled_names: str
     """The names of the fields that the desk filled in."""
     title: str = ""
     faults: tuple[str, ...] = ()
@@ -129,7 +129,7 @@ class FormRow(NamedTuple):
     @property
     def is_wrong(self) -> bool:
         """Return whether something in the row must be corrected."""
-        return bool(self.faults) or any(field.faults for field in every(self.fields))
+        return bool(self.faults) or any(field.faults for field in walk_fields(self.fields))
 
     @property
     def is_line(self) -> bool:
@@ -141,10 +141,10 @@ class FormRow(NamedTuple):
     @property
     def is_scored(self) -> bool:
         """Return whether the row has a score."""
-        return any(field.value for field in self.fields if field.name.endswith(SCORED))
+        return any(field.value for field in self.fields if field.name.endswith(SCORE_SUFFIXES))
 
 
-class Filled:
+class FormInput:
     """What was typed into a form, and what is wrong with it, by the names of fields."""
 
     def __init__(
@@ -153,7 +153,7 @@ class Filled:
         faults: Mapping[str, Sequence[str]] | None = None,
         files: Sequence[Upload] = (),
     ) -> None:
-        """Take them, and the files sent so far; without anything, the form is new."""
+        """Take the typed fields, their errors and the uploads; a new form has none of them."""
         self.typed: dict[str, list[str]] = {}
         for name, value in fields:
             self.typed.setdefault(name, []).append(value)
@@ -164,7 +164,7 @@ class Filled:
         """Return what was typed in a field."""
         return (self.typed.get(name) or [""])[-1]
 
-    def below(self, begins: str) -> Sequence[str]:
+    def names_under(self, begins: str) -> Sequence[str]:
         """Return the names of the fields that belong to a list or a row, such as `lines.3.`."""
         return self._below.get(begins, ())
 
@@ -177,32 +177,34 @@ class Filled:
         return by_prefix
 
     @property
-    def given(self) -> frozenset[str]:
+    def all_values(self) -> frozenset[str]:
         """Return everything that was typed or chosen, whichever field it is in."""
         return frozenset(value for values in self.typed.values() for value in values)
 
-    def rows(self, name: str) -> list[int]:
+    def row_numbers(self, name: str) -> list[int]:
         """Return the numbers of a list's rows, in order; a new form has the first one."""
         prefix = f"{name}."
-        numbers = {n[len(prefix) :].partition(".")[0] for n in self.below(prefix)}
+        numbers = {n[len(prefix) :].partition(".")[0] for n in self.names_under(prefix)}
         return sorted(int(n) for n in numbers if n.isdecimal()) or [0]
 
     def is_filled(self, begins: str) -> bool:
         """Return whether a person typed something in a row; `begins` is how its names begin."""
         preset_names = {
-            name.removesuffix(GIVEN) + part
-            for name in self.below(begins)
-            if name.endswith(f".{GIVEN}")  # of this row, and of rows within it
-            for part in (GIVEN, *self.value(name).split())
+            name.removesuffix(PREFILLED_MARKER) + part
+            for name in self.names_under(begins)
+            if name.endswith(f".{PREFILLED_MARKER}")  # of this row, and of rows within it
+            for part in (PREFILLED_MARKER, *self.value(name).split())
         }
-        user_values = (self.typed[name] for name in self.below(begins) if name not in preset_names)
+        user_values = (
+            self.typed[name] for name in self.names_under(begins) if name not in preset_names
+        )
         return any(value.strip() for values in user_values for value in values)
 
 
-def every(fields: Sequence[FormField]) -> Iterator[FormField]:
+def walk_fields(fields: Sequence[FormField]) -> Iterator[FormField]:
     """Yield fields with all that are within them, in the order of the page."""
     for field in fields:
         yield field
-        yield from every(field.parts)
+        yield from walk_fields(field.parts)
         for row in field.rows:
-            yield from every(row.fields)
+            yield from walk_fields(row.fields)

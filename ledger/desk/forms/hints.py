@@ -7,30 +7,27 @@ and must name the field.
 from ledger.kernel import patterns as re
 
 _CLAUSE_ENDS = re.compile(r"[.;](?: |$)|, (?=ghi |nếu )")
-_EMPTY = frozenset({"của", "việc", "này", "các", "những", "từng", "là", "mã", "tóm", "tắt"})
+_FILLER_WORDS = frozenset({"của", "việc", "này", "các", "những", "từng", "là", "mã", "tóm", "tắt"})
 """Filler words, ignored when a hint is compared with its label."""
-_CHOICE = frozenset({"hay", "hoặc", "nếu", "khi"})
+_CONDITION_WORDS = frozenset({"hay", "hoặc", "nếu", "khi"})
 """Words for «or», «if» and «when»: a clause that adds one of them is kept."""
 
 
-def beyond_label(hint: str, label: str) -> str:
+def trim_repeated_label(hint: str, label: str) -> str:
     """Return a hint without its first clause, if that only says the label again.
 
-    >>> beyond_label("Ngày gửi đi; bỏ trống là hôm nay.", "Ngày gửi")
+    >>> trim_repeated_label("Ngày gửi đi; bỏ trống là hôm nay.", "Ngày gửi")
     'Bỏ trống là hôm nay.'
     """
     first, *rest = _CLAUSE_ENDS.split(hint, maxsplit=1)
     clause_words, label_words = _words(first), _words(label)
-    extra_words = {*clause_words} - {*label_words} - _EMPTY
+    extra_words = {*clause_words} - {*label_words} - _FILLER_WORDS
     starts_with_label = re.match(
         rf"(mã của |tên )?{' '.join(label_words)}\b", " ".join(clause_words)
     )
     most_extra = 3 if starts_with_label else 1
-    if (
-        not {*label_words} - _EMPTY <= {*clause_words}
-        or len(extra_words) > most_extra
-        or extra_words & _CHOICE
-    ):
+    repeats_label = {*label_words} - _FILLER_WORDS <= {*clause_words}
+    if not repeats_label or len(extra_words) > most_extra or extra_words & _CONDITION_WORDS:
         return hint
     remainder = "".join(rest)
     return remainder[:1].upper() + remainder[1:]

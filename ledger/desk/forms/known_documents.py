@@ -1,18 +1,18 @@
-"""Documents that an office has sent with their files (văn bản đã gửi), to be chosen again."""
+"""List the documents whose files an office has uploaded (văn bản đã gửi), to cite again."""
 
 from collections.abc import Iterator, Mapping
 
 from pydantic import BaseModel
 
-from ledger.desk.signing.letterheads import offices
+from ledger.desk.signing.letterheads import issuing_offices
 from ledger.desk.signing.papers import signed_papers
 from ledger.kernel.actors import Actor
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 
-LATEST = 40
-"""How many are offered, the latest first."""
-_LOOKED_BACK = 2_000
+MAX_DOCUMENTS_OFFERED = 40
+"""The most signed papers that are offered, and also the most recently cited documents."""
+_EVENTS_SEARCHED = 2_000
 """How many of the latest events that cite a file are searched."""
 _NAMING_FILES = (
     'select notification_id from ledger.events where position(\'"file":"\'::bytea in state) > 0'
@@ -27,16 +27,16 @@ def known_documents(ledger: Ledger, actor: Actor) -> Mapping[str, DocumentRef]:
     """
     papers = {
         paper.signed: paper.document
-        for paper in signed_papers(ledger, offices(ledger, actor))[:LATEST]
+        for paper in signed_papers(ledger, issuing_offices(ledger, actor))[:MAX_DOCUMENTS_OFFERED]
         if paper.signed
     }
-    positions = ledger.column(_NAMING_FILES, (_LOOKED_BACK,))
+    positions = ledger.column(_NAMING_FILES, (_EVENTS_SEARCHED,))
     latest: dict[str, DocumentRef] = {}
-    for recorded in reversed(ledger.journal.chosen(positions) if positions else ()):
+    for recorded in reversed(ledger.journal.events_at(positions) if positions else ()):
         if recorded.by.body != actor.body:
             continue
         for document in _documents_in(recorded.facts):
-            if document.file and len(latest) < LATEST:
+            if document.file and len(latest) < MAX_DOCUMENTS_OFFERED:
                 latest.setdefault(document.file, document)
     stored_files = {*latest} - ledger.unkept([*latest]) if latest else set()
     cited_documents = {

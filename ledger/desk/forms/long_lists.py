@@ -2,18 +2,19 @@
 
 from collections.abc import Callable, Iterator, Mapping
 
-LONGEST = 40
+MAX_GROUP_SIZE = 40
 """The most choices that stand under one heading, or under none."""
 
 
 def under_headings(
     names: Mapping[str, str], headings: Callable[[], Mapping[str, str]]
 ) -> Iterator[tuple[str, Mapping[str, str]]]:
-    """Yield choices by heading, in the order of their first ones; a short list stays as it is.
+    """Yield (heading, names by code) for each group of choices; a short list has no heading.
 
-    `headings` returns the heading of each code. What is still too long goes on in further parts.
+    `headings` returns the heading of each code. Groups come in the order of their first choices,
+    and a group that is still too long is split into numbered parts.
     """
-    if len(names) <= LONGEST:
+    if len(names) <= MAX_GROUP_SIZE:
         yield "", names
         return
     heading_of = headings()
@@ -21,6 +22,6 @@ def under_headings(
     for code in names:
         groups.setdefault(heading_of.get(code) or "Khác", []).append(code)
     for heading, codes in groups.items():
-        for part, start in enumerate(range(0, len(codes), LONGEST), 1):
-            title = heading if len(codes) <= LONGEST else f"{heading}, phần {part}"
-            yield title, {code: names[code] for code in codes[start : start + LONGEST]}
+        for part, start in enumerate(range(0, len(codes), MAX_GROUP_SIZE), 1):
+            title = heading if len(codes) <= MAX_GROUP_SIZE else f"{heading}, phần {part}"
+            yield title, {code: names[code] for code in codes[start : start + MAX_GROUP_SIZE]}

@@ -1,4 +1,4 @@
-"""Meetings (cuộc họp) that a form offers: those that the act can name."""
+"""Decide which meetings (cuộc họp) the form of an act (command) lists for the user to pick."""
 
 from ledger.acts.offering import AT_PREPARATORY, offer_of
 from ledger.aggregates.meeting import Meeting, MeetingKind
@@ -19,15 +19,15 @@ def can_name_meeting(act: str, meeting: Meeting, rules: Regulation | None = None
     if offer.before_meeting:
         return meeting.held_on is None
     kinds = offer.meetings
-    if kinds == AT_PREPARATORY and rules:
+    if kinds == AT_PREPARATORY and rules:  # the regulation decides which meeting agrees scores
         kinds = frozenset({MeetingKind(scoring_meeting(rules, meeting.kind))})
     return not kinds or (meeting.held_on is not None and meeting.kind in kinds)
 
 
-def kinds_for(role: Role) -> frozenset[MeetingKind]:
+def meeting_kinds_for(role: Role) -> frozenset[MeetingKind]:
     """Return the kinds of meetings that a role reports and records.
 
-    >>> [kind.value for kind in kinds_for(Role.STANDING_BODY)]
+    >>> [kind.value for kind in meeting_kinds_for(Role.STANDING_BODY)]
     ['COUNCIL']
     """
     of_council = frozenset({MeetingKind.COUNCIL})

@@ -1,8 +1,12 @@
 """Turn citations (viện dẫn) into clause ids, and split a pasted legal text into clauses.
 
 Vietnamese legal texts are divided into articles (Điều), paragraphs (khoản) and points
-(điểm), or else into parts (Phần) and sections (Mục). «Điều 7 khoản 2» has the id `7.2`. A
-letter is such a text, pasted from Word or PDF, so its lines may break in mid-sentence.
+(điểm), or else into parts (Phần) and sections (Mục). «Điều 7 khoản 2» has the id `7.2`.
+
+A "letter" is such a text, pasted from Word or PDF, so its lines may break in mid-sentence. A line
+that starts with «2.» may thus begin a clause or finish a reference. After an unfinished sentence,
+it begins a clause only if its number fits the sequence. In the patterns, `label` is a clause's
+numbering as printed, `n` its number or letter, and `bare` matches if no punctuation follows it.
 """
 
 import unicodedata
@@ -11,12 +15,13 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.kernel.values import fold_marks
+from ledger.kernel.values import fold_accents
 
 _NUMBER = r"\d+(?:\.\d+)*"
-_OF_ARTICLE = (r"điều\s*(\d+[a-zđ]?(?:\.\d+)?)\b",)
-_OF_SECTION = (r"phần\s+([A-HIVX]+|\d+)\b(?!\.\w)", r"mục\s+((?:[A-HIVX]+|\d+)(?:\.[a-zđ\d]+)*)")
-_BELOW = (rf"khoản\s*({_NUMBER})", rf"điểm\s+({_NUMBER})\b", r"(?:điểm|tiết)\s+([a-zđ])\b")
+_ARTICLE_PARTS = (r"điều\s*(\d+[a-zđ]?(?:\.\d+)?)\b",)
+_SECTION_PARTS = (r"phần\s+([A-HIVX]+|\d+)\b(?!\.\w)", r"mục\s+((?:[A-HIVX]+|\d+)(?:\.[a-zđ\d]+)*)")
+_PARAGRAPH_PART = rf"khoản\s*({_NUMBER})"
+_LOWER_PARTS = (_PARAGRAPH_PART, rf"điểm\s+({_NUMBER})\b", r"(?:điểm|tiết)\s+([a-zđ])\b")
 _NO_PART_OF_ID = frozenset({"muc", "phan", "khoan", "diem", "cua"})
 
 _ARTICLE = re.compile(
@@ -32,7 +37,7 @@ _LOWER_LEVELS = (("khoản", _PARAGRAPH), ("điểm", _SUBPARAGRAPH), ("điểm"
 _ROMAN = [tens + ones for tens in ("", "X") for ones in "I II III IV V VI VII VIII IX X".split()]  # noqa: SIM905
 _ORDERS = (_ROMAN, [*"ABCDEFGH"], [*"abcdđeghiklmnopqrstuvxy"], [*"defghijklmnopqrstuvwxyz"])
 
-_SIGNED = re.compile(
+_SIGNATURE_BLOCK = re.compile(
     r"Nơi nhận ?:?(?:$| TM\.| KT\.|(?<=:) (?:[^\Wa-z]{2}|- ))|(?:TM|KT|TL)\. ?[A-ZĐỦ]"
 )
 _HEADING = re.compile(
@@ -40,12 +45,13 @@ _HEADING = re.compile(
     r"(?:[.:]| [-–])? ?(?P<title>.*)"
 )
 _RULES_TITLE = re.compile(r"QUY (?:ĐỊNH|CHẾ|ƯỚC)|HƯỚNG DẪN|KẾ HOẠCH|THỂ LỆ|(?:BỘ )?TIÊU CH")
-_ENDED = re.compile(r"[.;:!?…)”»]$")
+_SENTENCE_END = re.compile(r"[.;:!?…)”»]$")
+# Line endings, such as «theo» (according to), after which an article or a number is a reference.
 _LEADS_TO_ARTICLE = re.compile(
     r"(?:,|\b(?:tại|theo|của|và|hoặc|ở|đến|từ|với|như|trong|(?i:khoản) \d+|điểm [a-zđ]))$"
 )
 _LEADS_TO_NUMBER = re.compile(r"\b(?:Điều|[Kk]hoản|[Mm]ục|tại)$")
-_LONGEST_JOINED = 2_000
+_LONGEST_JOINED = 2_000  # characters; no more broken lines are joined to a line this long
 _AFTER_BASES = re.compile(r"Theo đề nghị|Xét |Nhằm |Kính gửi|QUYẾT ĐỊNH")
 
 
@@ -57,27 +63,37 @@ def clause_id(citation: str) -> str:
     >>> clause_id("điểm 1.2 khoản 1 mục III phần B"), clause_id("mục B.III.1.2")
     ('B.III.1.2', 'B.III.1.2')
     """
-    remainder = unicodedata.normalize("NFC", citation)
-    parts: list[str] = []
-    paragraph = ""
-    for top in (_OF_ARTICLE, _OF_SECTION):
-        if not parts and any(re.search(pattern, remainder, re.IGNORECASE) for pattern in top):
-            for pattern in (*top, *_BELOW):
-                if match := re.search(pattern + r"(?![\w+-]|\.\w)", remainder, re.IGNORECASE):
-                    part = match[1] if pattern in _OF_SECTION else match[1].lower()
-                    parts.append(part.replace("đ", "dd").removeprefix(paragraph))
-                    paragraph = f"{part}." if pattern == _BELOW[0] else ""
-                    remainder = remainder.replace(match[0], " ", 1)
-    plain = ("dd" if word == "đ" else word for word in re.findall(r"\w[\w+-]*", remainder))
-    plain = (word if word.isascii() else fold_marks(word) for word in plain)
-    parts += [word for word in plain if word.lower() not in _NO_PART_OF_ID]
+    parts, remainder = _take_divisions(unicodedata.normalize("NFC", citation))
+    # Any other words join the id too, in ASCII.
+    words = ("dd" if word == "đ" else word for word in re.findall(r"\w[\w+-]*", remainder))
+    ascii_words = (word if word.isascii() else fold_accents(word) for word in words)
+    parts += [word for word in ascii_words if word.lower() not in _NO_PART_OF_ID]
     return ".".join(parts) or "0"
 
 
-def is_below(id: str, above: str) -> bool:  # noqa: A002 — the word that fits
+def _take_divisions(citation: str) -> tuple[list[str], str]:
+    """Return the numbers of the divisions in a citation, highest first, and the remaining text."""
+    parts: list[str] = []
+    paragraph_prefix = ""
+    for top_patterns in (_ARTICLE_PARTS, _SECTION_PARTS):
+        if not any(re.search(pattern, citation, re.IGNORECASE) for pattern in top_patterns):
+            continue
+        for pattern in (*top_patterns, *_LOWER_PARTS):
+            if match := re.search(pattern + r"(?![\w+-]|\.\w)", citation, re.IGNORECASE):
+                number = match[1] if pattern in _SECTION_PARTS else match[1].lower()
+                parts.append(number.replace("đ", "dd").removeprefix(paragraph_prefix))
+                # Point 1.2 of paragraph 1 repeats the "1.", which the id must have only once.
+                paragraph_prefix = f"{number}." if pattern == _PARAGRAPH_PART else ""
+                citation = citation.replace(match[0], " ", 1)
+        if parts:
+            break
+    return parts, citation
+
+
+def is_subclause(id: str, above: str) -> bool:  # noqa: A002 — the word that fits
     """Return whether a clause is a paragraph or point of another, by their ids in lower case.
 
-    >>> is_below("1.2.a", "1"), is_below("1.quyet.dinh", "1")
+    >>> is_subclause("1.2.a", "1"), is_subclause("1.quyet.dinh", "1")
     (True, False)
     """
     return bool(re.fullmatch(rf"{re.escape(above)}(?:\.(?:\d+|[a-z]|dd|[ivx]+))+", id))
@@ -86,7 +102,7 @@ def is_below(id: str, above: str) -> bool:  # noqa: A002 — the word that fits
 class PastedClause(NamedTuple):
     """An article, paragraph or point, without the text of those below it."""
 
-    cited: str
+    citation: str
     label: str
     lines: list[str]
 
@@ -102,35 +118,39 @@ class PastedLetter(NamedTuple):
 def split_letter(text: str) -> PastedLetter:
     r"""Split a letter into Điều, khoản and điểm; one without articles into Phần, Mục and so on.
 
-    Where the articles begin again with 1, those before are of the decision that issues the rules.
-    So are all articles, where the rules follow them under their own title in Phần or Mục.
-    A line that goes on with a sentence begins no clause, although it begins like one.
+    A letter may start with the decision that issues the rules, whose clauses are cited with
+    «của Quyết định» (of the decision). The rules then begin where the articles restart at 1, or
+    where parts or sections follow the articles under their own title.
 
-    >>> [c.cited for c in split_letter("Điều 2. Điểm\n1. Thang 100:\na) Thưởng").clauses]
+    >>> [c.citation for c in split_letter("Điều 2. Điểm\n1. Thang 100:\na) Thưởng").clauses]
     ['Điều 2', 'Điều 2 khoản 1', 'Điều 2 khoản 1 điểm a']
     """
     lines = [line for line in map(_clean_line, text.splitlines()) if line]
     articles = _articles(lines)
     splitter = _Splitter(_levels(lines, has_articles=bool(articles)), PastedLetter([], [], []))
     annex = _annex(lines, articles)
-    # Indexes of clauses at which the rules proper may begin, after the issuing decision.
-    firsts: list[int] = []
+    rules_start = None  # the index of the first clause after the issuing decision
     for index, line in enumerate(lines):
         if index == annex:
-            firsts.append(len(splitter.letter.clauses))
+            rules_start = len(splitter.letter.clauses)
             splitter = _Splitter(_levels(lines[index:], has_articles=False), splitter.letter)
-        splitter.take(line, articles.get(index), before_article=index + 1 in articles)
+        splitter.feed(line, articles.get(index), before_article=index + 1 in articles)
     clauses = splitter.letter.clauses
+    if rules_start is None:
+        citations = [clause.citation for clause in clauses]
+        rules_start = citations.index("Điều 1", 1) if "Điều 1" in citations[1:] else 0
+    _make_citations_unique(clauses, rules_start)
+    return splitter.letter
+
+
+def _make_citations_unique(clauses: list[PastedClause], rules_start: int) -> None:
+    """Mark the issuing decision's clauses, and number repeats: «lần thứ 2» (second time)."""
     counts = Counter[str]()
-    firsts += [index for index, clause in enumerate(clauses) if clause.cited == "Điều 1" and index]
     for index, clause in enumerate(clauses):
-        citation = (
-            f"{clause.cited} của Quyết định" if firsts and index < firsts[0] else clause.cited
-        )
+        citation = f"{clause.citation} của Quyết định" if index < rules_start else clause.citation
         counts[citation] += 1
         repeat_suffix = f" (lần thứ {counts[citation]})" if counts[citation] > 1 else ""
-        clauses[index] = clause._replace(cited=citation + repeat_suffix)
-    return splitter.letter
+        clauses[index] = clause._replace(citation=citation + repeat_suffix)
 
 
 def _clean_line(line: str) -> str:
@@ -141,50 +161,61 @@ def _clean_line(line: str) -> str:
     return unicodedata.normalize("NFC", visible).strip()
 
 
-def _is_open(line: str) -> bool:
-    """Return whether the next line may go on with this one's sentence."""
-    return bool(line) and not (_ENDED.search(line) or line.isupper())
+def _is_unfinished(line: str) -> bool:
+    """Return whether this line's sentence may continue on the next line."""
+    return bool(line) and not (_SENTENCE_END.search(line) or line.isupper())
 
 
 def _articles(lines: Sequence[str]) -> dict[int, re.Match[str]]:
     """Return the lines that begin an article, by index; a reference to one begins none."""
-    marks, before = [], ""
+    candidates = _article_candidates(lines)
+    numbers = [int(re.sub(r"\D", "", mark["n"])) for _, mark, _ in candidates]
+    articles = {}
+    last_number = 0
+    for (index, mark, is_doubtful), number, next_number in zip(
+        candidates, numbers, [*numbers[1:], 0], strict=False
+    ):
+        restarts = number == 1 and last_number != 1 and next_number == number + 1
+        is_in_order = last_number < number < next_number or restarts
+        has_letter = not mark["n"].isdecimal()  # such as «Điều 7a»
+        is_next = number != next_number and (number == last_number + 1 or has_letter)
+        if not is_doubtful or is_in_order or is_next:
+            articles[index] = mark
+            last_number = number
+    return articles
+
+
+def _article_candidates(lines: Sequence[str]) -> list[tuple[int, re.Match[str], bool]]:
+    """Return (line index, match, whether it may be a mere reference) for each «Điều n» line."""
+    candidates = []
+    previous_line = ""
     for index, line in enumerate(lines):
         mark = _ARTICLE.match(line)
-        if mark and not _LEADS_TO_ARTICLE.search(before):
-            is_bare = mark["bare"] is not None
-            if not is_bare or mark["text"][:1].isupper():
-                marks.append((index, mark, is_bare or _is_open(before)))
-        before = before if line.isdecimal() else line  # the number of a page
-    # A doubtful heading may be a reference in a sentence; it counts only if its number fits.
-    numbers = [int(re.sub(r"\D", "", mark["n"])) for _, mark, _ in marks]
-    articles, last = {}, 0
-    for (index, mark, doubtful), number, next_number in zip(
-        marks, numbers, [*numbers[1:], 0], strict=False
-    ):
-        in_order = last < number < next_number or (
-            number == 1 != last and next_number == number + 1
-        )
-        is_next = number != next_number and (number == last + 1 or not mark["n"].isdecimal())
-        if not doubtful or in_order or is_next:
-            articles[index], last = mark, number
-    return articles
+        if mark and not _LEADS_TO_ARTICLE.search(previous_line):
+            lacks_punctuation = mark["bare"] is not None
+            if not lacks_punctuation or mark["text"][:1].isupper():
+                candidates.append((index, mark, lacks_punctuation or _is_unfinished(previous_line)))
+        if not line.isdecimal():  # skip page numbers
+            previous_line = line
+    return candidates
 
 
 def _annex(lines: Sequence[str], articles: dict[int, re.Match[str]]) -> int | None:
     """Return the line at which a decision ends, if rules in Phần or Mục follow its articles."""
     if [mark["n"] for mark in articles.values()].count("1") != 1:
-        return None
-    issues = re.search(r"(?i)ban hành|phê duyệt|kèm", lines[min(articles)])
-    title = None
+        return None  # no articles, or they restart at 1 and the rules are articles too
+    # Does the first article «issue», «approve» or «attach» something?
+    issues_rules = re.search(r"(?i)ban hành|phê duyệt|kèm", lines[min(articles)])
+    decision_end = None
     for index in range(max(articles) + 1, len(lines)):
-        if title is None and (
-            _RULES_TITLE.match(lines[index]) or (issues and _SIGNED.match(lines[index]))
+        line = lines[index]
+        if decision_end is None and (
+            _RULES_TITLE.match(line) or (issues_rules and _SIGNATURE_BLOCK.match(line))
         ):
-            title = index
-        mark = _PART.match(lines[index]) or _SECTION.match(lines[index])
-        if title and mark and mark["n"] in {"A", "I"}:
-            return title
+            decision_end = index
+        mark = _PART.match(line) or _SECTION.match(line)
+        if decision_end and mark and mark["n"] in {"A", "I"}:  # the first part or section
+            return decision_end
     return None
 
 
@@ -219,88 +250,96 @@ class _Splitter:
     """A parser that sorts a text's lines, one by one, into clauses, legal bases and the rest."""
 
     def __init__(self, levels: _Levels, letter: PastedLetter) -> None:
-        """Start a parse whose results `take` adds to `letter`.
+        """Start a parse whose results `feed` adds to `letter`.
 
         `levels` are the text's kinds of division, such as article and paragraph, highest first.
         """
         self.letter = letter
         self._levels = levels
-        self._open: dict[int, tuple[str, str]] = {}
+        self._open_headings: dict[int, tuple[str, str]] = {}
         """The word and number of the clause that is being read and those above it, by depth."""
-        self._last: dict[int, str] = {}
+        self._last_numbers: dict[int, str] = {}
         """The number of the last clause at each depth, to recognise the next in sequence."""
-        self._before = ""
+        self._previous_line = ""
         """The previous line, ignoring lines of digits only, such as page numbers."""
         self._in_basis = False
         """Whether the last legal basis («Căn cứ …») is unfinished, so a line may continue it."""
 
-    def take(self, line: str, article: re.Match[str] | None, *, before_article: bool) -> None:
+    def feed(self, line: str, article: re.Match[str] | None, *, before_article: bool) -> None:
         """Process a line; `article` is its heading's match if it begins an article."""
         new_clause = (0, article) if article else self._clause_start(line)
         if new_clause:
             self._begin(*new_clause)
-        elif not self._open or self._is_between(line, before_article=before_article):
-            self._open = {}
-            self._outside(line)
+        elif not self._open_headings or self._is_between(line, before_article=before_article):
+            self._open_headings = {}
+            self._add_outside_clause(line)
         else:
             clause_lines = self.letter.clauses[-1].lines
             last = (
                 clause_lines[-1] if clause_lines and len(clause_lines[-1]) < _LONGEST_JOINED else ""
             )
-            if line[0].islower() and _is_open(last) and not last.isdecimal():
+            if line[0].islower() and _is_unfinished(last) and not last.isdecimal():
                 clause_lines[-1] += f" {line}"
             else:
                 clause_lines.append(line)
         # «./.» marks the end of an official text.
         if line.endswith("./."):
-            self._open = {}
+            self._open_headings = {}
         if not line.isdecimal():
-            self._before = line
+            self._previous_line = line
 
     def _clause_start(self, line: str) -> tuple[int, re.Match[str]] | None:
         """Return the depth and the mark of the clause that a line begins, if it begins one."""
         for depth, (word, pattern) in enumerate(self._levels):
             mark = pattern.match(line)
-            if not mark or pattern is _ARTICLE or not (self._open or word in {"Phần", "Mục"}):
+            if not mark or pattern is _ARTICLE:  # `_articles` has decided on those
                 continue
+            if not self._open_headings and word not in {"Phần", "Mục"}:
+                continue  # a paragraph or point needs a clause above it
             if pattern is _SUBPARAGRAPH and not mark["text"][0].isupper():
                 continue  # such as 1.5 điểm
-            last = self._last.get(depth)
+            last = self._last_numbers.get(depth)
             is_next = _follows(mark["n"], last) or (
                 pattern is _SUBPARAGRAPH and _follows(mark["n"], None)
             )
-            refers = _LEADS_TO_NUMBER.search(self._before)
-            if not _is_open(self._before) or (is_next and not refers):
+            refers = _LEADS_TO_NUMBER.search(self._previous_line)
+            if not _is_unfinished(self._previous_line) or (is_next and not refers):
                 return depth, mark
         return None
 
     def _begin(self, depth: int, mark: re.Match[str]) -> None:
-        (word, pattern), number = self._levels[depth], mark["n"]
-        above = {n: heading for n, heading in self._open.items() if n < depth}
-        if pattern is _SUBPARAGRAPH and above.get(depth - 1) != ("khoản", number.split(".")[0]):
-            word = "khoản"
+        word, pattern = self._levels[depth]
+        number = mark["n"]
+        above = {n: heading for n, heading in self._open_headings.items() if n < depth}
+        parent_word, parent_number = above.get(depth - 1, ("", ""))
+        is_under_its_paragraph = parent_word == "khoản" and parent_number == number.split(".")[0]
+        if pattern is _SUBPARAGRAPH and not is_under_its_paragraph:
+            word = "khoản"  # «2.1» without a paragraph 2 above it is itself a paragraph
             above.pop(depth - 1, None)
-        elif pattern is _POINT and above.get(depth - 1, ("",))[0] == word:
-            word = "tiết"
-        self._open = above | {depth: (word, number)}
-        self._last = {n: last_number for n, last_number in self._last.items() if n < depth} | {
-            depth: number
+        elif pattern is _POINT and parent_word == word:
+            word = "tiết"  # a point within a point
+        self._open_headings = above | {depth: (word, number)}
+        self._last_numbers = {
+            level: last for level, last in self._last_numbers.items() if level < depth
         }
-        citation = " ".join(" ".join(heading) for heading in self._open.values())
+        self._last_numbers[depth] = number
+        citation = " ".join(" ".join(heading) for heading in self._open_headings.values())
         lines = [mark["text"]] if mark["text"] else []
         self.letter.clauses.append(PastedClause(citation, mark["label"].strip(), lines))
 
     def _is_between(self, line: str, *, before_article: bool) -> bool:
-        """Return whether a line begins what belongs to no clause: a heading, or the signature."""
-        if _SIGNED.match(line) or (line.isupper() and before_article and not _ENDED.search(line)):
+        """Return whether a line ends the current clause: a chapter heading or signature block."""
+        if _SIGNATURE_BLOCK.match(line) or (
+            line.isupper() and before_article and not _SENTENCE_END.search(line)
+        ):
             return True
         heading = _HEADING.match(line)
-        if heading is None or _LEADS_TO_ARTICLE.search(self._before) or line[0].islower():
+        if heading is None or _LEADS_TO_ARTICLE.search(self._previous_line) or line[0].islower():
             return False
         title = heading["title"]
-        return not _ENDED.search(line) and (before_article or not title or title.isupper())
+        return not _SENTENCE_END.search(line) and (before_article or not title or title.isupper())
 
-    def _outside(self, line: str) -> None:
+    def _add_outside_clause(self, line: str) -> None:
         """Add a line that is in no clause to the legal bases («Căn cứ …») or to `left_out`."""
         bases = self.letter.legal_bases
         if line.lstrip("- ").startswith("Căn cứ") and not self.letter.clauses:

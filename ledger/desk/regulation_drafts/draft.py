@@ -1,13 +1,19 @@
 """Hold a regulation that is being edited as flat form fields, and load it from a TOML file.
 
-    awards.on, awards.clause     whether a topic (form section) applies, and its citation
-    awards.order                 the numbers of its rows, which never change
-    awards.7.places              an entry (field); a topic without rows has the single row 0
-    awards.7.rest                what the file had and no entry asks for
+A regulation is an office's rules for scores and awards. Its form has topics (sections), each for
+one TOML table or list of tables. A topic has rows, and a row has entries (input fields):
 
+    awards.on, awards.clause     whether the topic applies, and the clause that it cites
+    awards.order                 the numbers of its rows, which never change
+    awards.7.places              an entry of row 7; a topic without rows has the single row 0
+    awards.7.rest                as TOML, the row's keys that the form cannot edit
+    rows                         the last row number given out, in any topic
+
+Loading pops each key that an entry edits from the parsed tables; what remains becomes `rest`.
 An entry that names an award, a grade or a condition holds the name of its row, such as
 `awards.7`. A case is a worked example that tests the rules. A borrowed draft is copied from
-an example or a shipped regulation.
+an example or a shipped regulation. The letter is the wording of the signed regulation. A subject
+is something that a clause can be about, such as `score.review` (see `ledger/kernel/topics.toml`).
 """
 
 import tomllib
@@ -32,11 +38,11 @@ from ledger.desk.regulation_drafts.outline import (
     TOPICS,
     FormTopic,
     Step,
-    winners,
+    winners_entry,
 )
 from ledger.kernel import patterns as re
-from ledger.kernel.values import fold_marks
-from ledger.regulation_files.writing import to_toml
+from ledger.kernel.values import fold_accents
+from ledger.regulation_files.toml_writer import to_toml
 from ledger.rulebook.regulation import PARTY_LEVELS
 
 UP = "up:"
@@ -46,7 +52,7 @@ PASTED = "clauses.pasted"
 LEFT_OUT = "clauses.left_out"
 """The lines of that text which went into no clause."""
 MOST_CLAUSES = 2_000
-KEEP = RuleEntry("keep", "Giữ trường hợp này: nó đúng với văn bản của cơ quan", "check")
+KEEP_CASE = RuleEntry("keep", "Giữ trường hợp này: nó đúng với văn bản của cơ quan", "check")
 """The checkbox that must be ticked before a borrowed test case is written to the file."""
 _LISTS = {
     "awards": (AWARDS,),
@@ -56,7 +62,7 @@ _LISTS = {
     "conditions": (CONDITIONS,),
 }
 _CODE_LENGTH = 40
-_OF_ONE_OFFICE = (
+_OFFICE_SPECIFIC_KEYS = (
     "id", "title", "valid_from", "valid_to", "replaces", "paper", "names", "clauses", COMMENT,
 )  # fmt: skip
 _STRINGS = (r'"""(?:\\.|[^\\])*?"{3,5}', r'"(?:\\.|[^"\\])*"', "'''.*?'{3,5}", "'[^']*'")
@@ -65,10 +71,10 @@ _COMMENT = re.compile("|".join([*_STRINGS, r"#([^\n]*)"]), re.DOTALL)
 
 
 class Draft:
-    """What was typed, by the names of fields. `known` has the ledger's regulations: title by id."""
+    """The form's values by field name; `regulation_titles` lists existing regulations by id."""
 
     def __init__(self, fields: Typed, regulations: Mapping[str, str]) -> None:
-        self.known = regulations
+        self.regulation_titles = regulations
         self.fields: dict[str, list[str]] = {}
         for name, value in fields:
             self.fields.setdefault(name, []).append(value)
@@ -78,8 +84,8 @@ class Draft:
         """Return the draft of a valid regulation file.
 
         From a `borrowed` file, only the rules that the form shows are taken: no issuing document,
-        organisation names, citations, wording or codes. Its test cases count only once `KEEP` is
-        ticked.
+        organisation names, citations, wording or codes. Its test cases count only once `KEEP_CASE`
+        is ticked.
         """
         return cls._of_tables(
             _tables_of(text, regulations, is_borrowed=borrowed), regulations, is_borrowed=borrowed
@@ -97,6 +103,7 @@ class Draft:
         draft = cls((), regulations)
         draft.set("id", tables.pop("id", ""))
         citations = _take_clauses(tables)
+        # All rows must exist before any is filled, because entries can name other topics' rows.
         rows = {name: draft._take_rows(topic, tables) for name, topic in TOPICS.items()}
         for name, topic in TOPICS.items():
             draft._fill(topic, rows[name], citations)
@@ -104,60 +111,70 @@ class Draft:
             for row, rest in rows[name].items():
                 if is_borrowed:
                     draft._forget_origin(topic, row)
-                if rest is not tables and (topic.marked_by or not is_borrowed):
-                    draft.keep_rest(row, rest)
-            if topic.optional and topic.row and not rows[name]:
+                is_top_level = rest is tables  # shared by several topics, and kept once below
+                is_case = bool(topic.marked_by)
+                if not is_top_level and (is_case or not is_borrowed):
+                    draft.keep_unedited(row, rest)
+            if topic.optional and topic.row and not rows[name]:  # a list that the file lacks
                 draft._begin_rows(topic)
         if not is_borrowed:
-            draft.keep_rest("", tables)
+            draft.keep_unedited("", tables)
             draft._settle_topics()
         return draft
 
     def _begin_rows(self, topic: FormTopic) -> None:
-        """Give a topic that does not apply the rows with which it begins once it does."""
+        """Add empty rows to a topic that is switched off, ready for when it is switched on."""
         for code in PARTY_LEVELS if topic.name == "party_levels" else [""]:
             self.set(f"{self.add_row(topic)}.code", code)
 
     def _take_rows(self, topic: FormTopic, tables: Table) -> dict[str, Table]:
-        """Remove a topic's tables from those of a file, and give each a row."""
-        if not topic.table:
+        """Remove a topic's tables from those of a file, and return them by new row names."""
+        if not topic.table:  # its keys are at the top level of the file
             return {f"{topic.name}.0": tables}
         topic_tables = tables.pop(topic.table, None)
-        if topic.marked_by and topic_tables:
-            tables[topic.table] = [row for row in topic_tables if not topic.has(row)]
-            topic_tables = [row for row in topic_tables if topic.has(row)]
+        if topic.marked_by and topic_tables:  # all kinds of case share one list; leave the others
+            tables[topic.table] = [row for row in topic_tables if not topic.owns_row(row)]
+            topic_tables = [row for row in topic_tables if topic.owns_row(row)]
         self.set(f"{topic.name}.on", "1" if topic_tables else "")
-        if not topic.row:
+        if not topic.row:  # a single table, not a list
             return {f"{topic.name}.0": topic_tables or {}}
         rows = {self.add_row(topic): row for row in topic_tables or ()}
-        for name, row in rows.items() if topic.coded else ():
-            self.set(f"{name}.code", row.pop("code"))
+        if topic.coded:  # other rows refer to these by their codes
+            for name, row in rows.items():
+                self.set(f"{name}.code", row.pop("code"))
         return rows
 
     def _fill(
         self, topic: FormTopic, rows: Mapping[str, Table], citations: Mapping[str, str]
     ) -> None:
-        """Move what the rows of a file say into their fields."""
+        """Move the values of a topic's parsed rows into form fields; codes become row names."""
+        self._take_citations(topic, rows, citations)
+        outcome_rows = {self.value(f"{name}.code"): name for name in self.choices("outcomes")}
+        condition_rows = {self.value(f"{name}.code"): name for name in self.choices("conditions")}
+        for name, row in rows.items():
+            for entry in self.entries(topic, name):
+                texts = entry.pop_texts(row)
+                if entry.choices and isinstance(entry.choices, str):  # its options are in the draft
+                    row_by_code = condition_rows if entry.choices == "conditions" else outcome_rows
+                    texts = [row_by_code.get(code, code) for code in texts]
+                self.set(f"{name}.{entry.name}", *texts)
+            if NAME in topic.entries and self.value(f"{name}.name") == self.usual_name(topic, name):
+                self.set(f"{name}.name")  # clear it: a blank name means the usual one
+
+    def _take_citations(
+        self, topic: FormTopic, rows: Mapping[str, Table], citations: Mapping[str, str]
+    ) -> None:
+        """Replace the rows' clause ids by `citations`, and move the commonest up to the topic."""
         for row in rows.values():
-            if "clause" in row and topic is not BY_HAND:
+            if "clause" in row and topic is not BY_HAND:  # `_take_clauses` gave those citations
                 row["clause"] = citations.get(row["clause"], "")
         commonest = Counter(row.get("clause", "") for row in rows.values()).most_common(1)
         if topic.cited and commonest:
-            self.set(f"{topic.name}.clause", common_clause := commonest[0][0])
+            common_clause, _ = commonest[0]
+            self.set(f"{topic.name}.clause", common_clause)
             for row in rows.values():
                 if row.get("clause") == common_clause:
                     del row["clause"]
-        by_code = {self.value(f"{name}.code"): name for name in self.choices("outcomes")}
-        conditions = {self.value(f"{name}.code"): name for name in self.choices("conditions")}
-        for name, row in rows.items():
-            for entry in self.entries(topic, name):
-                texts = entry.taken_from(row)
-                if entry.choices and isinstance(entry.choices, str):
-                    rows_by_code = conditions if entry.choices == "conditions" else by_code
-                    texts = [rows_by_code.get(code, code) for code in texts]
-                self.set(f"{name}.{entry.name}", *texts)
-            if NAME in topic.entries and self.value(f"{name}.name") == self.usual_name(topic, name):
-                self.set(f"{name}.name")
 
     def _forget_origin(self, topic: FormTopic, row: str) -> None:
         """Clear a borrowed row's office-specific values, and mark a test case as borrowed."""
@@ -171,11 +188,12 @@ class Draft:
     def _settle_topics(self) -> None:
         """Adjust citations by subject, so that the draft writes the same ones as the file had.
 
-        One that equals its rule's citation is cleared, to follow that rule. A subject that the
-        file lacks is listed in `unnamed`, so that it is not added.
+        One that equals its rule's citation is cleared, to follow that rule, except in the topic
+        "scoring". A subject that the file lacks is listed in `unnamed`, so that it is not added.
         """
         for subject, citation in self.implied_topics().items():
-            fields = (f"{t}.0.{ABOUT}.{subject.replace('.', ':')}" for t in TOPICS)
+            # Any topic may have the subject's field, in whose name ":" stands for ".".
+            fields = (f"{topic}.0.{ABOUT}.{subject.replace('.', ':')}" for topic in TOPICS)
             field = next(filter(self.value, fields), None)
             if field is None:
                 self.set("unnamed", *self.values("unnamed"), subject)
@@ -183,8 +201,8 @@ class Draft:
                 self.set(field)
 
     @property
-    def typed(self) -> Typed:
-        """Return it as the desk stores it."""
+    def as_fields(self) -> Typed:
+        """Return the draft as (field, value) pairs, the form in which it is stored."""
         return [(name, value) for name, values in self.fields.items() for value in values]
 
     def values(self, name: str) -> list[str]:
@@ -192,18 +210,18 @@ class Draft:
         return self.fields.get(name, [])
 
     def value(self, name: str) -> str:
-        """Return what was typed in a field."""
+        """Return a field's last value, stripped; "" if it has none."""
         return (self.values(name) or [""])[-1].strip()
 
     def set(self, name: str, *values: str) -> None:
-        """Replace what a field has."""
+        """Replace a field's values, dropping empty ones; with no values, clear the field."""
         self.fields[name] = [value for value in values if value]
 
-    def rest(self, row: str) -> Table:
+    def unedited_table(self, row: str) -> Table:
         """Return what the file had in a row and no entry asks for; "" is the top level."""
         return tomllib.loads(self.value(f"{row}.rest"))
 
-    def keep_rest(self, row: str, rest: Table) -> None:
+    def keep_unedited(self, row: str, rest: Table) -> None:
         """Keep what the form cannot edit."""
         self.set(f"{row}.rest", to_toml(rest))
 
@@ -229,19 +247,20 @@ class Draft:
     def entries(self, topic: FormTopic, row: str) -> list[RuleEntry]:
         """Return the fields of a row."""
         entries = [*topic.entries]
-        if topic.marked_by == "units":
+        if topic.marked_by == "units":  # a case that ranks units: ask who gets each award or grade
             codes = self.codes()
-            entries += [winners(r, codes[r], name) for r, name in self.choices("outcomes").items()]
+            for outcome_row, name in self.choices("outcomes").items():
+                entries.append(winners_entry(outcome_row, codes[outcome_row], name))
         if topic.cited and topic.row:
             entries.append(OWN_CITATION)
-        return [*entries, KEEP] if self.value(f"{row}.borrowed") else entries
+        return [*entries, KEEP_CASE] if self.value(f"{row}.borrowed") else entries
 
     def choices(self, source: Mapping[str, str] | str) -> Mapping[str, str]:
-        """Return what can be chosen in an entry."""
+        """Return an entry's options, as labels by value; a string `source` names a list of them."""
         if not isinstance(source, str):
             return source
         if source == "regulations":
-            return self.known
+            return self.regulation_titles
         rows = (row for topic in _LISTS[source] if self.is_on(topic) for row in self.rows(topic))
         names = {
             row: self.value(f"{row}.name") or "(chưa đặt tên)"
@@ -269,10 +288,11 @@ class Draft:
         return self.value(f"{row}.clause") or self.value(f"{topic.name}.clause")
 
     def implied_topics(self) -> dict[str, str]:
-        """Return the citations that the rules give to topics of `ledger/kernel/topics.toml`."""
+        """Return, by subject, the citation of the first filled row that is about that subject."""
         citations: dict[str, str] = {}
         for topic in TOPICS.values():
             for row in self.filled_rows(topic):
+                # `about` has the subject of all rows under "", or else one for each row's code.
                 subject = topic.about.get("") or topic.about.get(self.value(f"{row}.code"))
                 if subject and (citation := self.citation(topic, row)):
                     citations.setdefault(subject, citation)
@@ -285,7 +305,7 @@ class Draft:
         self.fields.setdefault(f"{topic.name}.order", []).append(number)
         return f"{topic.name}.{number}"
 
-    def take(self, step: Step, fields: Typed) -> None:
+    def apply_page(self, step: Step, fields: Typed) -> None:
         """Take over what a page sent; rows that it did not show stay as they are."""
         page = Draft(fields, {})
         for name in self._fields_on(step, page):
@@ -297,10 +317,10 @@ class Draft:
         for topic in step.topics:
             yield from (f"{topic.name}.on", f"{topic.name}.clause")
             for row in self.rows(topic):
-                if page.values(f"{row}._"):
+                if page.values(f"{row}._"):  # a hidden field of each row that the page showed
                     yield from (f"{row}.{entry.name}" for entry in self.entries(topic, row))
 
-    def press(self, button: str) -> str:
+    def apply_button(self, button: str) -> str:
         """Add, remove or move the row that a button names; return the row or topic to show."""
         verb, _, name = button.partition(":")
         topic_name, _, number = name.partition(".")
@@ -329,7 +349,10 @@ class Draft:
         }
 
     def split_pasted(self) -> None:
-        """Replace the wording by the clauses of the text that was pasted, if it has any."""
+        """Replace the draft's clauses with those of the pasted letter.
+
+        Nothing changes if the letter yields no clauses, or more than `MOST_CLAUSES`.
+        """
         letter = split_letter(self.value(PASTED))
         if not 0 < len(letter.clauses) <= MOST_CLAUSES:
             return
@@ -337,21 +360,22 @@ class Draft:
         self._drop_rows(LETTER, self.rows(LETTER))
         for clause in letter.clauses:
             row = self.add_row(LETTER)
-            self.set(f"{row}.cited", clause.cited)
+            self.set(f"{row}.cited", clause.citation)
             self.set(f"{row}.text", "\n".join(clause.lines))
-            self.keep_rest(row, {"label": clause.label})
-        bases, pasted_bases = "paper.0.paper.legal_bases", "clauses.legal_bases"
-        if self.value(bases).splitlines() in ([], self.values(pasted_bases)):  # nobody typed them
-            self.set(bases, "\n".join(letter.legal_bases))
-            self.set(pasted_bases, *letter.legal_bases)
-        kept_bases = {*self.value(bases).splitlines()}
-        self.set(
-            LEFT_OUT, *(b for b in letter.legal_bases if b not in kept_bases), *letter.left_out
-        )
+            self.keep_unedited(row, {"label": clause.label})
+        # Take over the laws that the letter invokes, unless somebody has typed others.
+        bases_field, last_paste_field = "paper.0.paper.legal_bases", "clauses.legal_bases"
+        present_bases = self.value(bases_field).splitlines()
+        if not present_bases or present_bases == self.values(last_paste_field):
+            self.set(bases_field, "\n".join(letter.legal_bases))
+            self.set(last_paste_field, *letter.legal_bases)
+        kept_bases = {*self.value(bases_field).splitlines()}
+        unused_bases = [basis for basis in letter.legal_bases if basis not in kept_bases]
+        self.set(LEFT_OUT, *unused_bases, *letter.left_out)
 
 
 def _tables_of(text: str, regulations: Mapping[str, str], *, is_borrowed: bool) -> Table:
-    """Return the tables of a file with its comments, as far as a draft takes them."""
+    """Parse a regulation's TOML and its comments, dropping what the draft should not keep."""
     tables = tomllib.loads(text.removeprefix("\ufeff"))
     comments = (match[1] for match in _COMMENT.finditer(text) if match[1])
     tables[COMMENT] = "\n".join(comment.strip() for comment in comments)
@@ -361,7 +385,11 @@ def _tables_of(text: str, regulations: Mapping[str, str], *, is_borrowed: bool) 
         del tables["paper"]["year"]  # so that it follows the days
     if tables.get("replaces") not in regulations:
         tables.pop("replaces", None)
-    return {n: table for n, table in tables.items() if not (is_borrowed and n in _OF_ONE_OFFICE)}
+    return {
+        name: table
+        for name, table in tables.items()
+        if not (is_borrowed and name in _OFFICE_SPECIFIC_KEYS)
+    }
 
 
 def _take_clauses(tables: Table) -> dict[str, str]:
@@ -372,7 +400,8 @@ def _take_clauses(tables: Table) -> dict[str, str]:
     used_ids = set[str]()
     for clause in clauses:
         citation = clause.get("cited") or f"mục {clause['id']}"
-        citation += f" ({clause['id']})" if clause_id(citation).lower() in used_ids else ""
+        if clause_id(citation).lower() in used_ids:  # two clauses must not be cited alike
+            citation += f" ({clause['id']})"
         used_ids.add(clause_id(citation).lower())
         clause["cited"] = citations[clause["id"]] = citation
         tables[ABOUT] |= {
@@ -390,11 +419,11 @@ def free_code(name: str, used_codes: Sequence[str]) -> str:
     >>> free_code("Cờ thi đua", ["CO-THI-DUA"])
     'co-thi-dua-2'
     """
-    words = "-".join(re.findall("[a-z0-9]+", fold_marks(name))) or "ma"
+    words = "-".join(re.findall("[a-z0-9]+", fold_accents(name))) or "ma"
     stem = words if len(words) <= _CODE_LENGTH else words[:_CODE_LENGTH].rsplit("-", 1)[0]
     lower_codes = {code.lower() for code in used_codes}
-    return next(
-        candidate
-        for index in range(len(lower_codes) + 1)
-        if (candidate := f"{stem}-{index + 1}" if index else stem) not in lower_codes
-    )
+    candidate, number = stem, 1
+    while candidate in lower_codes:
+        number += 1
+        candidate = f"{stem}-{number}"
+    return candidate

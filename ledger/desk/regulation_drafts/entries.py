@@ -13,7 +13,7 @@ from typing import Any, Literal
 
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import TYPED_DAY, text, typed_points, viet_day, with_point
+from ledger.kernel.values import TYPED_DAY, text, typed_points, viet_day, with_decimal_point
 
 Table = dict[str, Any]
 Path = tuple[str | int, ...]
@@ -22,7 +22,7 @@ Kind = Literal[
     "check", "select", "checks", "ordered", "units", "unit_list", "share",
 ]  # fmt: skip
 NOBODY = "không"
-"""Is typed where a case expects that no unit gets an award."""
+"""What is typed for an empty list of units: a test case expects that none gets the award."""
 
 _PAIR = re.compile(r"(\d{1,3})[/.-](\d{1,3})")
 _UNIT = re.compile(r"(.+?)[\s:]+([\d.,]+)")
@@ -30,11 +30,17 @@ _UNIT = re.compile(r"(.+?)[\s:]+([\d.,]+)")
 
 @dataclass(frozen=True)
 class RuleEntry:
-    """A field. `at` is its place in a row of the file, with dots; two numbers have two places.
+    """One field of the form, and where its value is in a row of the file.
 
-    `choices` are names by code, or the name of a list that the draft makes (`Draft.choices`).
-    `means` gives what the file has for what is typed, where that differs; None leaves it out.
-    `beside` is the place of a value without which this one is not written.
+    Attributes:
+        at: Its place. The kinds with two numbers have two: `"day month"` stores «20/12».
+        kind: How it is typed. "line" and "area" are text, "minus" is points stored as negative,
+            "share" is a whole number or «2/3», and "units" has a unit and its points on each line.
+        seldom: Whether it is rarely needed.
+        choices: Names by code, or the name of a list that the draft makes (`Draft.choices`).
+        means: Maps typed text to the file's value, where they differ; None writes nothing. A
+            checkbox sends "1" or "", so `{"1": None, "": False}` is a rule that is on by default.
+        beside: The place of another value, without which this one is not written.
     """
 
     at: str
@@ -46,12 +52,12 @@ class RuleEntry:
     choices: Mapping[str, str] | str = ""
     means: Mapping[str, Any] = field(default_factory=dict)
     blank: str = "Không nêu"
-    """What choosing nothing is called."""
+    """The label of the empty choice."""
     beside: str = ""
     called: str = ""
     """Its name in the form, where that is not its place."""
     key: str = ""
-    """A last step of its place, which may have dots of its own."""
+    """A key that is appended to the place without being split at dots, such as an award's code."""
 
     @property
     def name(self) -> str:
@@ -63,23 +69,29 @@ class RuleEntry:
         """Return its places in a row of the file."""
         return [(*path_of(place), *filter(None, [self.key])) for place in self.at.split()]
 
-    def taken_from(self, row: Table) -> list[str]:
-        """Return what a row of the file has here as it is typed, and remove that from the row."""
+    def pop_texts(self, row: Table) -> list[str]:
+        """Remove this field's value from a row of the file, and return it as the form's texts."""
         value, *others = (value_at(row, path) for path in self.paths)
         if self.kind == "check":
-            tick_value = self.means.get("1", True)
-            if isinstance(value, bool) or value == tick_value:
-                _remove(row, self.paths[0])
-            return ["1"] if value == tick_value or (value is True and tick_value is None) else []
+            return ["1"] if self._pop_tick(row, value) else []
         if value is None:
             return []
         if self.kind == "units":  # what else the row says of each unit stays there
-            return ["\n".join(f"{u['code']}: {_comma(u.get('points', 0))}" for u in value)]
+            lines = (f"{unit['code']}: {_comma(unit.get('points', 0))}" for unit in value)
+            return ["\n".join(lines)]
         for path in self.paths:
             _remove(row, path)
         if self.kind in {"checks", "ordered"}:
             return [*value]
         return [self._format_value(value, others)]
+
+    def _pop_tick(self, row: Table, value: object) -> bool:
+        """Return whether a checkbox is ticked; remove its value if the box can express it."""
+        value_if_ticked = self.means.get("1", True)
+        if isinstance(value, bool) or value == value_if_ticked:
+            _remove(row, self.paths[0])
+        is_on_by_default = value_if_ticked is None
+        return value == value_if_ticked or (value is True and is_on_by_default)
 
     def _format_value(self, value: Any, others: Sequence[object]) -> str:  # noqa: ANN401 — any of a file
         match self.kind:
@@ -91,8 +103,8 @@ class RuleEntry:
                 return _comma(value).lstrip("-")
             case "day" if isinstance(value, date):
                 return viet_day(value)
-        codes = (code for code, meaning in self.means.items() if meaning == value)
-        return next(codes, "/".join(map(str, [value, *others])))
+        typed_texts = (typed_text for typed_text, in_file in self.means.items() if in_file == value)
+        return next(typed_texts, "/".join(map(str, [value, *others])))  # a pair is «20/12»
 
     def put_into(self, row: Table, texts: Sequence[str]) -> None:
         """Parse typed text into a row of the file. Raises Invalid if missing or unreadable."""
@@ -111,47 +123,56 @@ class RuleEntry:
             if value is not None:
                 put_at(row, path, value)
 
-    def _read(self, texts: Sequence[str], row: Table) -> list[Any]:  # noqa: C901, PLR0911, PLR0912
+    def _read(self, texts: Sequence[str], row: Table) -> list[Any]:
+        """Parse what was typed into one value for each of `paths`."""
         answer = texts[-1]
-        compact = answer.replace(" ", "")
-        if self.kind in {"points", "minus", "count", "share"} and compact.endswith("%"):
-            if not self.at.endswith("_percent"):
-                raise Invalid(f"ô này không ghi theo phần trăm, mà «{answer[:40]}» có dấu %")
-            compact = compact.removesuffix("%")
+        if self.kind in {"day_of_year", "fraction"}:
+            return self._read_pair(answer)
+        if self.kind in {"points", "minus", "count", "share"}:
+            return [self._read_number(answer)]
+        if self.kind in {"checks", "ordered"}:  # several choices, without repeats
+            return [[*dict.fromkeys(texts)]]
+        return [self._read_text(answer, row)]
+
+    def _read_pair(self, answer: str) -> list[int]:
+        """Parse a fraction (phân số) or a day and month (ngày/tháng)."""
+        if not (pair := _PAIR.fullmatch(answer.replace(" ", ""))):
+            expected = "phân số, như 2/3" if self.kind == "fraction" else "ngày/tháng, như 20/12"
+            raise Invalid(f"«{answer[:40]}» không phải là {expected}")
+        return [int(number) for number in pair.groups()]
+
+    def _read_number(self, answer: str) -> Decimal | int | str:
+        """Parse a number; only a field for a percentage accepts a trailing «%»."""
+        number = answer.replace(" ", "")
+        if number.endswith("%") and not self.at.endswith("_percent"):
+            raise Invalid(f"ô này không ghi theo phần trăm, mà «{answer[:40]}» có dấu %")
+        number = number.removesuffix("%")
+        if self.kind == "points":
+            return _points(number)
+        if self.kind == "minus":  # negative, whether or not the sign was typed
+            return -_points(number.lstrip("-−"), with_decimal_point)
+        if self.kind == "share" and "/" in number:  # the file keeps «2/3» as text
+            return number
+        if not re.fullmatch(r"[0-9]{1,6}", number):
+            raise Invalid(f"«{answer[:40]}» không phải là số nguyên, như 3")  # not a whole number
+        return int(number)
+
+    def _read_text(self, answer: str, row: Table) -> object:  # noqa: PLR0911
         match self.kind:
-            case "checks" | "ordered":
-                return [[*dict.fromkeys(texts)]]
             case "select":
-                return [self.means.get(answer, answer)]
+                return self.means.get(answer, answer)
             case "area":
-                return ["\n".join(_lines(answer))]
+                return "\n".join(_lines(answer))
             case "lines":
-                return [[*_lines(answer)]]
-            case "points":
-                return [_points(compact)]
-            case "minus":
-                return [-_points(compact.lstrip("-−"), with_point)]
-            case "share" if "/" in compact:
-                return [compact]
-            case "count" | "share":
-                if not re.fullmatch(r"[0-9]{1,6}", compact):
-                    raise Invalid(f"«{answer[:40]}» không phải là số nguyên, như 3")
-                return [int(compact)]
+                return [*_lines(answer)]
             case "day":
-                return [_day(compact)]
-            case "day_of_year" | "fraction":
-                if not (pair := _PAIR.fullmatch(compact)):
-                    like = (
-                        "phân số, như 2/3" if self.kind == "fraction" else "ngày/tháng, như 20/12"
-                    )
-                    raise Invalid(f"«{answer[:40]}» không phải là {like}")
-                return [int(number) for number in pair.groups()]
+                return _day(answer.replace(" ", ""))
             case "units":
-                return [[*_units(answer, value_at(row, self.paths[0]) or ())]]
+                return [*_units(answer, before=value_at(row, self.paths[0]) or ())]
             case "unit_list":
                 names = [] if answer.lower() == NOBODY else re.split("[,;]", answer)
-                return [[text(name) for name in names if name.strip()]]
-        return [text(answer)]
+                return [text(name) for name in names if name.strip()]
+        return text(answer)
 
 
 def _lines(answer: str) -> Iterator[str]:
@@ -180,11 +201,13 @@ def _day(answer: str) -> date:
 
 
 def _units(answer: str, before: Sequence[Table]) -> Iterator[Table]:
+    """Parse lines like «A: 96,5» into units with points, keeping their other keys from `before`."""
     by_code = {unit.get("code"): unit for unit in before}
     for line in _lines(answer):
-        if not (unit := _UNIT.fullmatch(line)):
+        if not (match := _UNIT.fullmatch(line)):
             raise Invalid(f"dòng «{line[:40]}» cần có tên đơn vị và điểm, như A: 96,5")
-        yield {**by_code.get(unit[1], {}), "code": unit[1], "points": _points(unit[2])}
+        code, points = match.groups()
+        yield {**by_code.get(code, {}), "code": code, "points": _points(points)}
 
 
 def path_of(dotted_path: str) -> Path:

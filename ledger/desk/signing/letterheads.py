@@ -7,8 +7,8 @@ issued.
 from datetime import datetime
 from typing import NamedTuple
 
-from ledger.acts.policy import acts_as
-from ledger.acts.steps import present_scopes
+from ledger.acts.custom_regulations import current_scopes
+from ledger.acts.policy import holds_writing_role
 from ledger.desk.drafts import shared
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.actors import Actor, Role
@@ -34,7 +34,7 @@ class StoredLetterhead(NamedTuple):
 
     settings: OfficeSettings
     version: int | None = None
-    at: datetime | None = None
+    saved_at: datetime | None = None
 
 
 def letterhead(ledger: Ledger, office: str, version: int | None = None) -> StoredLetterhead:
@@ -50,7 +50,8 @@ def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> St
 
     Raises NotAllowed if the author may not issue the office's documents.
     """
-    expect_own(ledger, office, by)
+    expect_may_issue(ledger, office, by)
+    # Retry if a concurrent save took the version number, in which case nothing is inserted.
     while (last := letterhead(ledger, office)).settings != settings:
         parameters = (office, settings.model_dump_json(), by.person, office)
         if ledger.execute(_SAVE, parameters):
@@ -59,7 +60,7 @@ def save(ledger: Ledger, office: str, settings: OfficeSettings, by: Actor) -> St
     return last
 
 
-def offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
+def issuing_offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
     """Return the codes of the offices in whose names `actor` may issue documents today.
 
     The council's secretariat also prepares those of the organisation that its council works
@@ -71,7 +72,7 @@ def offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
         return shared.owners(ledger, actor)
     if actor.role is Role.STANDING_BODY:
         serves = standing_bodies(ledger, ledger.today()).items()
-        seasons = [s.season for s in present_scopes(ledger, actor) if not s.rules.scoring.review]
+        seasons = [s.season for s in current_scopes(ledger, actor) if not s.rules.scoring.review]
         headless = [cluster for s in seasons if s for cluster in clusters_of(ledger, s)]
         councils = [council for council, body in serves if body == actor.body]
         above = [
@@ -81,9 +82,9 @@ def offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
     return ()
 
 
-def expect_own(ledger: Ledger, office: str, actor: Actor) -> None:
+def expect_may_issue(ledger: Ledger, office: str, actor: Actor) -> None:
     """Raise NotAllowed unless `actor` may issue the office's documents today."""
-    if not acts_as(ledger, actor, ledger.today()):
+    if not holds_writing_role(ledger, actor, ledger.today()):
         raise NotAllowed(f"người này không giữ vai trò {actor.role.viet} của {actor.body}")
-    if office not in offices(ledger, actor):
+    if office not in issuing_offices(ledger, actor):
         raise NotAllowed(f"{actor.role.viet} của {actor.body} không lập văn bản của {office}")

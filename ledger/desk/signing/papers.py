@@ -17,10 +17,10 @@ from psycopg.errors import UniqueViolation
 from pydantic import AwareDatetime, BaseModel
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.kept_files import files_named
+from ledger.acts.stored_files import files_named
 from ledger.desk.drafts.forms import new_id
-from ledger.desk.signing.letterheads import expect_own, letterhead
-from ledger.exports.documents.drawing import NOTHING_TYPED, Drawing, WantedPaper
+from ledger.desk.signing.letterheads import expect_may_issue, letterhead
+from ledger.exports.documents.document_builder import NO_PARTICULARS, DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import Letterhead, OfficeSettings, Particulars
 from ledger.exports.documents.parts import PrintedPaper
@@ -34,10 +34,10 @@ from ledger.kernel.values import Code, DocumentRef, Position, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.proofs.paper_signatures.report import PaperHead
 from ledger.questions.answer import Moment
-from ledger.questions.organising.persons import NOBODY, Seer, seer
+from ledger.questions.organising.persons import NOBODY, NameAccess, name_access_of
 
 _BARE_NUMBER = "chỉ ghi số, không ghi ký hiệu sau dấu /"
-_ISSUER = Seer(all_councils=True)
+_ISSUER_VIEW = NameAccess(all_councils=True)
 """An issued paper has the names of the council's members, as a signed paper does."""
 _COLUMNS = (
     "id, season, kind, about, office, version, typed::text, position, valid_on, document::text,"
@@ -92,9 +92,9 @@ class IssuedPaper(Value):
     drafted: str | None = None
 
     @property
-    def wanted(self) -> WantedPaper:
-        """Return which paper it is."""
-        return WantedPaper(self.kind, self.about)
+    def request(self) -> PaperRequest:
+        """Return the paper's kind and subject, from which it can be generated again."""
+        return PaperRequest(self.kind, self.about)
 
     @classmethod
     def of(cls, row: Sequence[Any]) -> IssuedPaper:
@@ -114,7 +114,7 @@ def drawing(
     valid_on: date | None = None,
     coming: Sequence[AnyRecorded] = (),
     reader: str | None = None,
-) -> Drawing:
+) -> DocumentBuilder:
     """Return the generator of a season's documents, with the current letterheads.
 
     The council's members are named only for a `reader` who may see their names (ADR 14).
@@ -123,8 +123,8 @@ def drawing(
     def settings(office: str) -> OfficeSettings:
         return letterhead(ledger, office).settings
 
-    viewer = seer(ledger, reader, ledger.today()) if reader else NOBODY
-    return Drawing(
+    viewer = name_access_of(ledger, reader, ledger.today()) if reader else NOBODY
+    return DocumentBuilder(
         ledger, season, settings, as_of=as_of, valid_on=valid_on, coming=coming, seer=viewer
     )
 
@@ -132,7 +132,7 @@ def drawing(
 def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn from
     ledger: Ledger,
     season: str,
-    wanted: WantedPaper,
+    wanted: PaperRequest,
     typed: Particulars,
     *,
     by: Actor,
@@ -147,39 +147,42 @@ def issue(  # noqa: PLR0913 — the paper, who issues it, and what it is drawn f
     `coming` are the dry-run events of the command that will cite it. The same id again
     returns the same document. `command` is an API client's idempotency key and request,
     remembered like those of any command. Raises NotAllowed if another office issues it, and
-    Refused if the number, the id or the key is taken.
+    Refused if the number, the id or the key is taken, or `_require_valid_reference` fails.
     """
-    digest = digest_of(ledger, season, wanted, coming) if coming else None
+    digest = content_digest(ledger, season, wanted, coming) if coming else None
     if existing := issued_before(ledger, id, season, wanted, typed):
         if existing.drafted != digest:
             raise _used_for_another()
         return existing
-    drawer = drawing(ledger, season, as_of=as_of, valid_on=valid_on, coming=coming)
-    office = drawer.office(wanted)
-    expect_own(ledger, office, by)
+    # The first builder only finds the office and fixes the position. The second one prints, with
+    # the exact version of the letterhead that is stored below, and with the members' names.
+    first_builder = drawing(ledger, season, as_of=as_of, valid_on=valid_on, coming=coming)
+    office = first_builder.office(wanted)
+    expect_may_issue(ledger, office, by)
     office_letterhead = letterhead(ledger, office)
-    drawer = Drawing(
+    drawer = DocumentBuilder(
         ledger,
         season,
         lambda _: office_letterhead.settings,
-        as_of=drawer.position,
+        as_of=first_builder.position,
         valid_on=valid_on,
         coming=coming,
-        seer=_ISSUER,
+        seer=_ISSUER_VIEW,
     )
     paper = drawer.paper(wanted, typed)
-    letter = drawer.letter(wanted, typed)
+    letter = drawer.letterhead(wanted, typed)
     document = _document_ref(paper, letter)
     id_ = id or new_id()
-    _check(document, letter)
-    _expect_free(ledger, id_, office, document)
-    file = render_pdf(paper, drawer.at)
+    _require_valid_reference(document, letter)
+    _require_unused_number(ledger, id_, office, document)
+    file = render_pdf(paper, drawer.recorded_at)
     stored_file = ledger.keep_file(file, PDF, by=by, command=f"paper-{id_}")
-    if command:
-        ledger.keep_file(file, PDF, by=by, command=command[0], content=command[1])
+    if command:  # the file is stored once; this call only claims the client's key
+        idempotency_key, client_request = command
+        ledger.keep_file(file, PDF, by=by, command=idempotency_key, content=client_request)
     document = document.model_copy(update={"sha256": stored_file.sha256})
     values = (
-        id_, season, wanted.kind.value, wanted.about, office, office_letterhead.version,
+        id_, season, wanted.kind.value, wanted.subject, office, office_letterhead.version,
         typed.model_dump_json(), drawer.as_of.position, valid_on,
         document.model_dump_json(exclude_none=True), stored_file.sha256, by.person, digest,
     )  # fmt: skip
@@ -196,7 +199,7 @@ def issued_before(
     ledger: Ledger,
     id: str | None,  # noqa: A002 — the word that fits
     season: str,
-    paper_request: WantedPaper,
+    paper_request: PaperRequest,
     particulars: Particulars,
 ) -> IssuedPaper | None:
     """Return the document already issued under `id`, or None.
@@ -209,18 +212,18 @@ def issued_before(
         existing = issued_paper(ledger, id)
     except Unknown:
         return None
-    if (existing.season, existing.wanted, existing.typed) != (season, paper_request, particulars):
+    if (existing.season, existing.request, existing.typed) != (season, paper_request, particulars):
         raise _used_for_another()
     ledger.journal.wait_replicated()
     return existing
 
 
 def issued_papers(
-    ledger: Ledger, season: str, paper_request: WantedPaper | None = None
+    ledger: Ledger, season: str, paper_request: PaperRequest | None = None
 ) -> tuple[IssuedPaper, ...]:
     """Return the issued papers of a season, or those of one kind on one thing, the last first."""
     kind, subject = (
-        (paper_request.kind.value, paper_request.about) if paper_request else (None, None)
+        (paper_request.kind.value, paper_request.subject) if paper_request else (None, None)
     )
     rows = ledger.rows(_LISTED, (season, kind, kind, subject, subject))
     return tuple(IssuedPaper.of(row) for row in rows)
@@ -244,7 +247,7 @@ def keep_signed(
     paper: IssuedPaper,
     file: str,
     actor: Actor,
-    additions: Particulars = NOTHING_TYPED,
+    additions: Particulars = NO_PARTICULARS,
 ) -> IssuedPaper:
     """Attach a signed file, which must be stored already, to an issued document.
 
@@ -253,7 +256,7 @@ def keep_signed(
     Refused if the file is missing, is the unsigned one or belongs to another document, or the
     number is taken.
     """
-    expect_own(ledger, paper.office, actor)
+    expect_may_issue(ledger, paper.office, actor)
     if file == paper.sha256:
         raise Refused("đây là bản chưa ký; hãy gửi tệp đã ký số hoặc bản quét", field="file")
     others = (other for other in signed_papers(ledger, [paper.office]) if other.id != paper.id)
@@ -264,37 +267,40 @@ def keep_signed(
     document = _with_number_and_day(paper, additions)
     if file != paper.signed:
         with suppress(Refused):  # a number that was only read is no reason to refuse the file
-            return _with_file(
-                ledger,
-                paper,
-                _with_number_and_day(
-                    paper, _with_details_from_file(ledger, paper, file, additions)
-                ),
-                file,
-            )
+            details = _with_details_from_file(ledger, paper, file, additions)
+            return _with_file(ledger, paper, _with_number_and_day(paper, details), file)
     return _with_file(ledger, paper, document, file)
 
 
 def _with_details_from_file(
     ledger: Ledger, paper: IssuedPaper, file: str, additions: Particulars
 ) -> Particulars:
-    """Return what was added, with the file's number and day where nobody has typed one."""
+    """Return `additions`, with the number and date read from the file where nobody typed them.
+
+    Values that were read from the previous signed file are replaced too.
+    """
+    # The signature report of a file includes the number, symbol and date read from its first page.
     reports = ledger.certificates.reports(filter(None, (paper.signed, file)))
-    old, new = (reports[f].head if f in reports else PaperHead() for f in (paper.signed, file))
+    previous_head = reports[paper.signed].head if paper.signed in reports else PaperHead()
+    new_head = reports[file].head if file in reports else PaperHead()
     document = paper.document
-    from_file: dict[str, object] = {}
-    if new.symbol != document.symbol:  # the file is another paper
+    if new_head.symbol != document.symbol:  # the file is another paper
         return additions
-    if not (additions.number or paper.typed.number) and document.number in {None, old.number}:
-        from_file["number"] = new.number
-    if not (additions.date or paper.typed.date) and document.date in {None, old.day}:
-        from_file["date"] = new.day if new.day and new.day <= ledger.latest_day() else None
+    from_file: dict[str, object] = {}
+    is_number_typed = additions.number or paper.typed.number
+    if not is_number_typed and document.number in {None, previous_head.number}:
+        from_file["number"] = new_head.number
+    is_date_typed = additions.date or paper.typed.date
+    if not is_date_typed and document.date in {None, previous_head.day}:
+        is_plausible = new_head.day and new_head.day <= ledger.latest_day()
+        from_file["date"] = new_head.day if is_plausible else None
     return additions.model_copy(update=from_file)
 
 
 def _with_file(ledger: Ledger, paper: IssuedPaper, document: DocumentRef, file: str) -> IssuedPaper:
+    """Save a paper's signed file and completed reference. Raises Refused if the number is taken."""
     if document.key() != paper.document.key():
-        _expect_free(ledger, paper.id, paper.office, document)
+        _require_unused_number(ledger, paper.id, paper.office, document)
     document_json = document.model_copy(update={"file": file}).model_dump_json(exclude_none=True)
     try:
         ledger.execute(_SET_SIGNED, (file, document_json, paper.id))
@@ -309,24 +315,14 @@ def _with_number_and_day(paper: IssuedPaper, additions: Particulars) -> Document
     They can be added again, since they may have been mistyped. Raises Refused if they differ
     from those that it was issued with.
     """
-    document, faults = paper.document, Faults()
+    document = paper.document
     if additions.number and document.symbol:  # people copy the whole line from the signed paper
         additions = additions.model_copy(
             update={"number": additions.number.removesuffix(f"/{document.symbol}")}
         )
-    for name, new_value, issued_value in (
-        ("number", additions.number, document.symbol and paper.typed.number),
-        ("date", additions.date, paper.typed.date),
-    ):
-        faults.check(
-            not issued_value or new_value in {None, issued_value},
-            "khác với bản đã lập để ký",
-            field=name,
-        )
-    faults.check(document.symbol or not additions.number, "văn bản này không có số", field="number")
-    faults.check("/" not in (additions.number or ""), _BARE_NUMBER, field="number")
-    faults.refuse()
-    number, day = additions.number or document.number, additions.date or document.date
+    _require_valid_additions(paper, additions)
+    number = additions.number or document.number
+    day = additions.date or document.date
     title = document.printed.removesuffix(
         _after_title(document.number, document.symbol, document.date, document.subject)
     )
@@ -334,18 +330,33 @@ def _with_number_and_day(paper: IssuedPaper, additions: Particulars) -> Document
     return document.model_copy(update={"printed": printed_as, "number": number, "date": day})
 
 
+def _require_valid_additions(paper: IssuedPaper, additions: Particulars) -> None:
+    """Refuse a change to the issued number or date, and a number that the paper cannot have."""
+    faults = Faults()
+    is_numbered = bool(paper.document.symbol)  # a number is printed as «07/<symbol>»
+    for name, new_value, issued_value in (
+        ("number", additions.number, paper.typed.number if is_numbered else None),
+        ("date", additions.date, paper.typed.date),
+    ):
+        agrees_with_issued = not issued_value or new_value in {None, issued_value}
+        faults.check(agrees_with_issued, "khác với bản đã lập để ký", field=name)
+    faults.check(is_numbered or not additions.number, "văn bản này không có số", field="number")
+    faults.check("/" not in (additions.number or ""), _BARE_NUMBER, field="number")
+    faults.refuse()
+
+
 def withdraw(ledger: Ledger, paper: IssuedPaper, by: Actor) -> None:
     """Delete an unsigned document, so that its number can be used again.
 
     Raises NotAllowed if another office issued it, and Refused if it was signed.
     """
-    expect_own(ledger, paper.office, by)
+    expect_may_issue(ledger, paper.office, by)
     if paper.signed:
         raise Refused("văn bản đã ký thì không bỏ được")
     ledger.execute("delete from desk.papers where id = %s and signed is null", (paper.id,))
 
 
-def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
+def with_outdated_notices(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
     """Add a notice to a command's receipt for each cited signed document that is out of date.
 
     Such a document already differed from the ledger before the command was recorded, or was
@@ -355,17 +366,17 @@ def with_outdated(ledger: Ledger, body: BaseModel, receipt: Receipt) -> Receipt:
     before = receipt.events[0].position - 1 if receipt.events else None
     try:
         outdated_papers = outdated_among(ledger, files, as_of=before) if files else []
-        departing = departures(ledger, body, receipt.events)
+        mismatches = mismatch_notices(ledger, body, receipt.events)
     except Damaged as damage:  # the act is recorded already
-        outdated_papers, departing = [], [f"chưa so được văn bản với sổ, vì {damage}"]
+        outdated_papers, mismatches = [], [f"chưa so được văn bản với sổ, vì {damage}"]
     notices = (
         f"sau khi lập «{paper}», sổ đã có thay đổi làm nội dung văn bản khác đi"
         for paper in outdated_papers
     )
-    return receipt._replace(notices=(*receipt.notices, *notices, *departing))
+    return receipt._replace(notices=(*receipt.notices, *notices, *mismatches))
 
 
-def departures(ledger: Ledger, body: BaseModel, events: Sequence[AnyRecorded]) -> list[str]:
+def mismatch_notices(ledger: Ledger, body: BaseModel, events: Sequence[AnyRecorded]) -> list[str]:
     """Return a notice for each signed paper that was drafted for an act and departs from it."""
     files = files_named(body) if events else []
 
@@ -378,27 +389,27 @@ def departures(ledger: Ledger, body: BaseModel, events: Sequence[AnyRecorded]) -
         f"nội dung việc này hoặc số liệu trong sổ đã khác với «{paper.document.printed}» đã ký"
         for paper in (_signed_in(ledger, files) if files else ())
         if is_drafted_for_act(paper)
-        and paper.drafted != digest_of(ledger, paper.season, paper.wanted, events)
+        and paper.drafted != content_digest(ledger, paper.season, paper.request, events)
     ]
 
 
-def digest_of(
+def content_digest(
     ledger: Ledger,
     season: str,
-    paper_request: WantedPaper,
+    paper_request: PaperRequest,
     coming: Sequence[AnyRecorded],
     *,
     on: date | None = None,
 ) -> str:
-    """Return the SHA-256 of what a paper says, whatever is typed for it; empty if it says nothing.
+    """Return the SHA-256 of a paper's content without typed details; "" if it cannot be built.
 
-    `on` is the day up to which a periodic report counts.
+    `coming` are a command's events, which count as recorded. `on` is the day up to which a periodic
+    report counts.
     """
-    drawer = Drawing(ledger, season, lambda _: OfficeSettings(), coming=coming)
+    drawer = DocumentBuilder(ledger, season, lambda _: OfficeSettings(), coming=coming)
+    is_periodic_report = paper_request.kind.trait.period
     try:
-        paper = drawer.content(
-            paper_request, Particulars(date=on if paper_request.kind.trait.period else None)
-        )
+        paper = drawer.content(paper_request, Particulars(date=on if is_periodic_report else None))
     except LedgerError:
         return ""
     return sha256(repr((paper.about, paper.parts)).encode()).hexdigest()
@@ -415,40 +426,47 @@ def _signed_in(ledger: Ledger, files: Collection[str]) -> list[IssuedPaper]:
 
 
 def is_outdated(ledger: Ledger, paper: IssuedPaper, *, as_of: Moment = None) -> bool:
-    """Return whether the paper would say something else, or nothing, if it were made later.
+    """Return whether the paper would differ, or could not be built, at `as_of` (default now).
 
-    `as_of` is the later point in time, by default now. One that was drawn from an act's body is
-    compared with that act only, by `departures`.
+    It is always False for one that was drafted from a command's body; `mismatch_notices` compares
+    that with its command instead.
     """
     if paper.drafted:
         return False
-    original = _as_issued(ledger, paper, paper.position).content(paper.wanted, paper.typed)
+    original = _as_issued(ledger, paper, paper.position).content(paper.request, paper.typed)
     try:
-        later = _as_issued(ledger, paper, as_of).content(paper.wanted, paper.typed)
+        later = _as_issued(ledger, paper, as_of).content(paper.request, paper.typed)
     except LedgerError:  # there is nothing left that it could say
         return True
     return original.parts != later.parts
 
 
-def _as_issued(ledger: Ledger, paper: IssuedPaper, as_of: Moment) -> Drawing:
+def _as_issued(ledger: Ledger, paper: IssuedPaper, as_of: Moment) -> DocumentBuilder:
+    """Return a builder for the ledger at `as_of`, with the letterhead that the paper had."""
     settings = (
         letterhead(ledger, paper.office, paper.version).settings
         if paper.version
         else OfficeSettings()
     )
-    return Drawing(
-        ledger, paper.season, lambda _: settings, as_of=as_of, valid_on=paper.valid_on, seer=_ISSUER
+    return DocumentBuilder(
+        ledger,
+        paper.season,
+        lambda _: settings,
+        as_of=as_of,
+        valid_on=paper.valid_on,
+        seer=_ISSUER_VIEW,
     )
 
 
 def _document_ref(paper: PrintedPaper, letter: Letterhead) -> DocumentRef:
     """Return how acts name a paper; by its subject while number and day are not typed."""
-    particulars = letter.typed
-    number = particulars.number if letter.kind else None
+    particulars = letter.particulars
+    is_numbered_kind = bool(letter.kind)  # the kind's abbreviation, such as «QĐ» for a decision
+    number = particulars.number if is_numbered_kind else None
     return DocumentRef(
         printed=paper.title + _after_title(number, letter.symbol, particulars.date, paper.about),
         number=number,
-        symbol=letter.symbol if letter.kind else None,
+        symbol=letter.symbol if is_numbered_kind else None,
         issuer=letter.issuer,
         date=particulars.date,
         subject=paper.about or None,
@@ -464,8 +482,8 @@ def _after_title(
     return (f" số {number}/{symbol}" if number else "") + (f" ngày {viet_day(day)}" if day else "")
 
 
-def _check(document: DocumentRef, letter: Letterhead) -> None:
-    """Refuse to issue a paper without what it must have, all at once."""
+def _require_valid_reference(document: DocumentRef, letter: Letterhead) -> None:
+    """Refuse a number that includes its symbol («07/QĐ»), or an office without an abbreviation."""
     faults = Faults()
     if letter.kind:
         faults.check("/" not in (document.number or ""), _BARE_NUMBER, field="number")
@@ -473,7 +491,7 @@ def _check(document: DocumentRef, letter: Letterhead) -> None:
     faults.refuse()
 
 
-def _expect_free(ledger: Ledger, id_: str, office: str, document: DocumentRef) -> None:
+def _require_unused_number(ledger: Ledger, id_: str, office: str, document: DocumentRef) -> None:
     """Refuse a number that another paper of the office has in that year; «07» is «7»."""
     if document.number and document.date:
         key = (id_, office, document.symbol, document.number, str(document.date.year))

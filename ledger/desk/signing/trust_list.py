@@ -15,13 +15,14 @@ from ledger.ledger import Ledger
 from ledger.proofs.paper_signatures.trust import NAMED_ROOTS, items_of_folder
 
 _LAST_DAY = datetime(9999, 12, 31, tzinfo=UTC)
-"""A certificate without an end lasts to this day's last second, which has no local time."""
+"""The cap on expiry times: «never» is this day's last second, which overflows in local time."""
 
 
 class TrustLine(NamedTuple):
     """A certificate or a list. `lacks_issuer`: its issuer's certificate is not stored.
 
-    `until` is the latest signature that it serves: a list tells nothing of those after its issue.
+    `until` is the latest signing time that it can vouch for: a certificate's expiry, or the time at
+    which a revocation list was issued.
     """
 
     stored: StoredTrustItem
@@ -31,7 +32,7 @@ class TrustLine(NamedTuple):
     lacks_issuer: bool = False
 
     @property
-    def unconfirmed(self) -> bool:
+    def is_unconfirmed(self) -> bool:
         """Whether it is a root that counts only once its fingerprint is confirmed."""
         item = self.stored.item
         is_trusted = item.confirmed or item.fingerprint in NAMED_ROOTS
@@ -49,9 +50,8 @@ def trust_lines(ledger: Ledger) -> list[TrustLine]:
 def confirm_root(ledger: Ledger, fingerprint: str, typed_fingerprint: str, person: str) -> None:
     """Trust a stored root certificate. Raises Refused if the typed fingerprint does not match."""
     for item, _, _ in ledger.certificates.stored_items():
-        if (item.kind, item.fingerprint) == ("ROOT", fingerprint) and item.has_fingerprint(
-            typed_fingerprint
-        ):
+        is_that_root = item.kind == "ROOT" and item.fingerprint == fingerprint
+        if is_that_root and item.has_fingerprint(typed_fingerprint):
             ledger.certificates.add([item._replace(confirmed=True)], person)
             return
     raise Refused(

@@ -7,7 +7,13 @@ It is issued by the office that runs the competition, on its council's proposal.
 from collections.abc import Sequence
 
 from ledger.aggregates.award import AwardDecided, AwardProposed, ProposalReturned
-from ledger.exports.documents.council import CouncilYear, annex, collectives, decision, list_items
+from ledger.exports.documents.council import (
+    CouncilYear,
+    annex,
+    collectives_text,
+    decision_paper,
+    list_items,
+)
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
     Cell,
@@ -16,15 +22,15 @@ from ledger.exports.documents.parts import (
     PrintedPaper,
     PrintedRow,
     PrintedTable,
-    head,
+    header_row,
 )
-from ledger.exports.documents.scores import papers
+from ledger.exports.documents.scores import document_names
 from ledger.kernel.events import Recorded
 from ledger.kernel.refusals import Refused
-from ledger.questions.awarding.proceedings import subject
+from ledger.questions.awarding.proceedings import subject_code
 from ledger.questions.plain_words import sentence
 
-Awarded = Recorded[AwardDecided] | Recorded[AwardProposed]
+AwardEvent = Recorded[AwardDecided] | Recorded[AwardProposed]
 _WITHHELD = {"REFUSED": "Không tặng", "DEFERRED": "Chưa xét tặng"}
 
 
@@ -36,7 +42,7 @@ def award_decision(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
             f"{letter.issuer} chưa quyết định khen thưởng tập thể nào; hãy lập dự thảo từ phiếu "
             "«Quyết định khen thưởng nhiều đơn vị»"
         )
-    granted_units = by_award(year, [r for r in decisions if r.facts.outcome == "GRANTED"])
+    granted_units = units_by_award(year, [r for r in decisions if r.facts.outcome == "GRANTED"])
     articles: list[Sequence[Part]] = []
     if granted_units:
         articles += [
@@ -46,7 +52,7 @@ def award_decision(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
     articles += _withholding_articles(year, decisions)
     proposals = council_proposals(year, decisions)
     title = f"Tập thể được khen thưởng {letter.year}"
-    return decision(
+    return decision_paper(
         letter,
         year,
         about=f"Về việc khen thưởng thành tích thi đua {letter.year}",
@@ -64,42 +70,44 @@ def award_decision(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
     )
 
 
-def by_award(year: CouncilYear, events: Sequence[Awarded]) -> dict[str, list[str]]:
+def units_by_award(year: CouncilYear, events: Sequence[AwardEvent]) -> dict[str, list[str]]:
     """Return the units of each award, the highest award first, the units by cluster and name."""
     return {
         level: sorted(
-            (subject(r) for r in events if r.facts.level == level),
+            (subject_code(r) for r in events if r.facts.level == level),
             key=lambda unit: (year.cluster_of(unit), year.name(unit)),
         )
         for level in year.rules.in_order(r.facts.level for r in events)
     }
 
 
-def council_proposals(year: CouncilYear, events: Sequence[Awarded]) -> str:
+def council_proposals(year: CouncilYear, events: Sequence[AwardEvent]) -> str:
     """Return citations of the documents in which the council last proposed these awards.
 
     A proposal is omitted if it was sent back to the council before the award's event.
     """
-    proposals = year.proceedings.of(AwardProposed, lambda e: e.proposed_by == "COUNCIL")
+    proposals = year.proceedings.events_of_type(AwardProposed, lambda e: e.proposed_by == "COUNCIL")
     last_proposals = {(event.stream, event.facts.level): event for event in proposals}
-    returns = year.proceedings.of(ProposalReturned, lambda e: e.proposed_by == "COUNCIL")
-    return_positions = {(event.stream, event.facts.level): event.position for event in returns}
-    return papers(
-        [
-            proposal.facts.document
-            for event in events
-            if (proposal := last_proposals.get(key := (event.stream, event.facts.level)))
-            and not proposal.position < return_positions.get(key, 0) < event.position
-        ]
+    returns = year.proceedings.events_of_type(
+        ProposalReturned, lambda e: e.proposed_by == "COUNCIL"
     )
+    return_positions = {(event.stream, event.facts.level): event.position for event in returns}
+    documents = []
+    for event in events:
+        key = (event.stream, event.facts.level)
+        if proposal := last_proposals.get(key):
+            was_returned = proposal.position < return_positions.get(key, 0) < event.position
+            if not was_returned:
+                documents.append(proposal.facts.document)
+    return document_names(documents)
 
 
 def award_list(year: CouncilYear, units: dict[str, list[str]]) -> PrintedTable:
     """Return the list of collectives, under the name of each award."""
     rows = []
     for level, level_units in units.items():
-        award = year.award(level)
-        title = f"{award[:1].upper()}{award[1:]}: {collectives(len(level_units))}"
+        award = year.award_phrase(level)
+        title = f"{award[:1].upper()}{award[1:]}: {collectives_text(len(level_units))}"
         rows.append(PrintedRow((Cell(title, bold=True, across=3),), group=True))
         rows += [
             PrintedRow(
@@ -107,14 +115,17 @@ def award_list(year: CouncilYear, units: dict[str, list[str]]) -> PrintedTable:
             )
             for number, unit in enumerate(level_units, start=1)
         ]
-    return PrintedTable((13, None, 70), head("STT", "Tên tập thể", "Cụm, khối"), tuple(rows), 13)
+    return PrintedTable(
+        (13, None, 70), header_row("STT", "Tên tập thể", "Cụm, khối"), tuple(rows), 13
+    )
 
 
 def _granting_article(
     year: CouncilYear, units: dict[str, list[str]], letter: Letterhead
 ) -> list[Part]:
     grants = [
-        f"{year.award(level)} cho {collectives(len(codes))}" for level, codes in units.items()
+        f"{year.award_phrase(level)} cho {collectives_text(len(codes))}"
+        for level, codes in units.items()
     ]
     merit = f"có thành tích trong phong trào thi đua {letter.year} (có danh sách kèm theo)"
     if len(grants) == 1:
@@ -133,8 +144,8 @@ def _withholding_articles(
     for event in decisions:
         if ruling := _WITHHELD.get(event.facts.outcome):
             reason = f". Lý do: {event.facts.reason}" if event.facts.reason else ""
-            entries = units.setdefault(f"{ruling} {year.award(event.facts.level)} cho", [])
-            entries.append(f"{year.name(subject(event))}{reason}")
+            entries = units.setdefault(f"{ruling} {year.award_phrase(event.facts.level)} cho", [])
+            entries.append(f"{year.name(subject_code(event))}{reason}")
     return [
         [Paragraph(sentence(f"{says} {entries[0]}"))]
         if len(entries) == 1

@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
-from ledger.aggregates.paper import distinct_papers, same_paper
+from ledger.aggregates.document_register import distinct_documents, is_same_document
 from ledger.exports.documents.council import annex, ground_paragraphs
 from ledger.exports.documents.legal_basis import legal_basis
 from ledger.exports.documents.office import Letterhead
@@ -21,12 +21,12 @@ from ledger.exports.documents.parts import (
     PrintedPaper,
     PrintedRow,
     PrintedTable,
-    head,
+    header_row,
 )
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.awarding.award_register import AwardRegister, AwardTold
-from ledger.questions.awarding.proceedings import Proceedings, subject
+from ledger.questions.awarding.award_views import AwardRegister, AwardTold
+from ledger.questions.awarding.proceedings import Proceedings, subject_code
 from ledger.questions.organising.directory import NamesView
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import AwardRule, Regulation
@@ -39,16 +39,16 @@ class ProposingCouncil:
     """The council that proposes, the organisation that it addresses, and the regulation.
 
     `placing` returns a cluster's ranks, and `proceedings` holds the sessions and ballots. When
-    drafting for a command that is not recorded yet, `only` holds its (unit, award) pairs.
+    drafting for a command that is not recorded yet, `drafted_awards` holds its (unit, award) pairs.
     """
 
     name: str
-    to: str
+    addressee: str
     names: NamesView
     rules: Regulation
     placing: Callable[[str], Placing] | None = None
     proceedings: Proceedings | None = None
-    only: Collection[tuple[str, str]] = ()
+    drafted_awards: Collection[tuple[str, str]] = ()
 
 
 def proposed_awards(register: AwardRegister) -> list[AwardTold]:
@@ -73,12 +73,12 @@ def proposed_awards(register: AwardRegister) -> list[AwardTold]:
 def award_proposal(
     register: AwardRegister, council: ProposingCouncil, letter: Letterhead
 ) -> PrintedPaper:
-    """Return the proposal with its list (B.II.3). Raises Refused if there is nothing to propose."""
+    """Return the proposal and its annex (clause B.II.3). Raises Refused if it would be empty."""
     rules = council.rules
     awards = {award.code: award.name for award in rules.awards}
     all_awards = [award for award in proposed_awards(register) if award.level in awards]
     listed_awards = [
-        award for award in register.awards if (award.unit, award.level) in council.only
+        award for award in register.awards if (award.unit, award.level) in council.drafted_awards
     ] or all_awards
     ballots = _ballots(council, listed_awards)
     by_level = {
@@ -109,11 +109,11 @@ def award_proposal(
     return letter.paper(
         title="Tờ trình",
         about=f"Đề nghị khen thưởng các đơn vị thuộc cụm, khối thi đua {letter.year}",
-        to=(council.to,),
+        to=(council.addressee,),
         parts=(
             *ground_paragraphs(grounds),
             Paragraph(
-                f"{council.name} trình {council.to} xem xét {' và '.join(requests)} "
+                f"{council.name} trình {council.addressee} xem xét {' và '.join(requests)} "
                 f"thành tích {letter.year} như sau:"
             ),
             Heading("1. Kết quả xét khen thưởng"),
@@ -127,7 +127,7 @@ def award_proposal(
             Heading("2. Số lượng đề nghị"),
             _counts_table(register, used_levels, rules),
             *(() if rules.is_shipped else _requests(council, used_levels)),
-            letter.closing(f"Kính trình {council.to} xem xét, quyết định"),
+            letter.closing(f"Kính trình {council.addressee} xem xét, quyết định"),
             annex(
                 f"Danh sách tập thể đề nghị khen thưởng {letter.year}",
                 "Tờ trình",
@@ -143,7 +143,8 @@ def _ballots(council: ProposingCouncil, awards: Sequence[AwardTold]) -> _Ballots
     """Return the council's last ballot on each of some awards, by unit and award."""
     ballots = council.proceedings.ballots() if council.proceedings else ()
     keys = {(award.unit, award.level) for award in awards}
-    return {key: r.facts for r in ballots if (key := (subject(r), r.facts.level)) in keys}
+    last_ballots = {(subject_code(event), event.facts.level): event.facts for event in ballots}
+    return {key: ballot for key, ballot in last_ballots.items() if key in keys}
 
 
 def _ballot_notes(council: ProposingCouncil, awards: Sequence[AwardTold]) -> Iterator[Paragraph]:
@@ -155,11 +156,11 @@ def _ballot_notes(council: ProposingCouncil, awards: Sequence[AwardTold]) -> Ite
 
 
 def _ballot_grounds(council: ProposingCouncil, ballots: Sequence[AwardBallotRecorded]) -> list[str]:
-    """Return a preamble line per ballot, citing its session, attendance and vote count record."""
+    """Return the distinct preamble lines that cite each ballot's session, attendance and record."""
     sessions = council.proceedings.sessions() if council.proceedings else {}
-    grounds, records = [], distinct_papers(ballot.document for ballot in ballots)
+    grounds, records = [], distinct_documents(ballot.document for ballot in ballots)
     for ballot in ballots:
-        record = next(paper for paper in records if same_paper(paper, ballot.document))
+        record = next(paper for paper in records if is_same_document(paper, ballot.document))
         session = sessions.get(ballot.meeting or "")
         at_session = f" tại phiên họp ngày {viet_day(session.held_on)}" if session else ""
         in_writing = f", {ballot.in_writing} gửi ý kiến bằng văn bản" if ballot.in_writing else ""
@@ -173,7 +174,9 @@ def _ballot_grounds(council: ProposingCouncil, ballots: Sequence[AwardBallotReco
 
 def _listed_before(council: ProposingCouncil, awards: Sequence[AwardTold]) -> set[str]:
     """Return all units that the council has proposed, if this document lists only some."""
-    return {award.unit for award in awards if council.only and "COUNCIL" in award.proposed_by}
+    return {
+        award.unit for award in awards if council.drafted_awards and "COUNCIL" in award.proposed_by
+    }
 
 
 def _passed_over(
@@ -196,35 +199,36 @@ def _passed_over(
             if not below:
                 break
             grounds = placing.grounds[unit]
+            lowest_level = rules.in_order(below)[-1]
             reasons = "; ".join(
                 finding.says[0].lower()
-                + names.within(finding.says[1:])
-                + (f" ({rules.cited(finding.clause)})" if finding.clause else "")
-                for finding in grounds.verdict(rules.in_order(below)[-1]).findings
+                + names.replace_codes(finding.says[1:])
+                + (f" ({rules.citation(finding.clause)})" if finding.clause else "")
+                for finding in grounds.verdict(lowest_level).findings
                 if finding.effect not in {"EXCEPTED", "HINT"}
             )
             yield Paragraph(
                 f"{names.get(unit, unit)} ({viet(grounds.facts.points)} điểm, đứng thứ "
                 f"{ranks[unit]} {names.get(cluster, cluster)}) không được đề nghị"
-                f"{reasons and f': {reasons}'}."
+                + (f": {reasons}." if reasons else ".")
             )
 
 
 def _requests(
     council: ProposingCouncil, by_level: Mapping[str, Sequence[AwardTold]]
 ) -> Iterator[Heading | Paragraph]:
-    """Yield the awards requested from each grantor, the office first, each with its clause."""
+    """Yield the awards requested from each grantor, that of the lowest award first."""
     rules = council.rules
     yield Heading("3. Nội dung đề nghị")
     awards = [award for award in rules.awards if award.code in by_level]
     for grantor in dict.fromkeys(award.granted_by for award in reversed(awards)):
         above = "" if grantor == "DISTRICT" else f" trình {rules.grantor_name(grantor)}"
-        yield Paragraph(f"Đề nghị {council.to}{above} tặng:")
+        yield Paragraph(f"Đề nghị {council.addressee}{above} tặng:")
         grantor_awards = [award for award in awards if award.granted_by == grantor]
         for award in grantor_awards:
             yield Paragraph(
                 f"- {award.name} cho {len(by_level[award.code]):02d} tập thể, theo "
-                f"{rules.cited(award.clause)}{_by_place_remark(award)}"
+                f"{rules.citation(award.clause)}{_by_place_remark(award)}"
                 f"{'.' if award is grantor_awards[-1] else ';'}"
             )
 
@@ -237,7 +241,8 @@ def _counts_table(
     register: AwardRegister, by_level: Mapping[str, Sequence[AwardTold]], rules: Regulation
 ) -> PrintedTable:
     awards = {award.code: award for award in rules.awards}
-    count, rows = sum(map(len, by_level.values())), []
+    count = sum(map(len, by_level.values()))
+    rows = []
     for level, level_awards in by_level.items():
         quotas = [q.quota for q in register.structure if q.level == level and q.quota is not None]
         cells = (
@@ -253,7 +258,7 @@ def _counts_table(
     quota_heading = "Số lượng theo hướng dẫn" if rules.is_shipped else "Số lượng được giao"
     return PrintedTable(
         widths=(None, 44, 28, 20),
-        head=head("Hình thức khen thưởng", "Cấp khen thưởng", quota_heading, "Đề nghị"),
+        head=header_row("Hình thức khen thưởng", "Cấp khen thưởng", quota_heading, "Đề nghị"),
         rows=(*rows, total),
     )
 
@@ -289,4 +294,4 @@ def _annex_table(
             votes = Cell(f"{ballot.in_favour}/{ballot.members}" if ballot else "—", "center")
             rows.append(PrintedRow((*cells, votes) if ballots else cells))
     total = PrintedRow((Cell(f"Tổng cộng: {count} tập thể", bold=True, across=across),))
-    return PrintedTable(widths=(*columns.values(),), head=head(*columns), rows=(*rows, total))
+    return PrintedTable(widths=(*columns.values(),), head=header_row(*columns), rows=(*rows, total))

@@ -38,7 +38,7 @@ class CouncilYear:
         """Return the short name of a unit's cluster; nothing if it has none."""
         return short_name(self.name(self.clusters.get(unit, "")))
 
-    def award(self, level: str) -> str:
+    def award_phrase(self, level: str) -> str:
         """Return an award's name in the form that follows the verb «tặng» (to grant)."""
         rule = self.rules.award(level)
         if rule is None:
@@ -51,10 +51,10 @@ class CouncilYear:
         return (committee_basis if is_committee(letter.issuer) else legal_basis)(self.rules)
 
 
-def in_full(name: str) -> str:
+def full_body_name(name: str) -> str:
     """Return a body's name as its own papers spell it.
 
-    >>> in_full("UBND xã Mẫu"), in_full("Uỷ ban nhân dân xã Mẫu")
+    >>> full_body_name("UBND xã Mẫu"), full_body_name("Uỷ ban nhân dân xã Mẫu")
     ('Ủy ban nhân dân xã Mẫu', 'Ủy ban nhân dân xã Mẫu')
     """
     return re.sub(r"(?i)\b(UBND|(Ủy|Uỷ) ban nhân dân)\b", COMMITTEE, name)
@@ -62,17 +62,19 @@ def in_full(name: str) -> str:
 
 def is_committee(name: str) -> bool:
     """Return whether a body is a people's committee."""
-    return in_full(name).startswith(COMMITTEE)
+    return full_body_name(name).startswith(COMMITTEE)
 
 
 def with_committee_head(paper: PrintedPaper) -> PrintedPaper:
-    """Return a paper whose head has a people's committee in full, above its locality."""
+    """Spell out an issuing people's committee in the header, with its locality on a new line."""
     if not is_committee(paper.issuer):
         return paper
-    return replace(paper, issuer=in_full(paper.issuer).replace(f"{COMMITTEE} ", f"{COMMITTEE}\n"))
+    return replace(
+        paper, issuer=full_body_name(paper.issuer).replace(f"{COMMITTEE} ", f"{COMMITTEE}\n")
+    )
 
 
-def collectives(count: int) -> str:
+def collectives_text(count: int) -> str:
     """Return a count of units as text, padded to two digits, such as «03 tập thể»."""
     return f"{count:02d} tập thể"
 
@@ -100,14 +102,14 @@ def ground_paragraphs(grounds: Iterable[str]) -> list[Paragraph]:
 
 def annex(title: str, kind: str, letter: Letterhead, over: str = "DANH SÁCH") -> Annex:
     """Return the heading of an annex, which cites the document (of type `kind`) it belongs to."""
-    day = day_in_words(letter.typed)
+    day = day_in_words(letter.particulars)
     return Annex(
         (over, title),
-        f"(Kèm theo {kind} số {letter.number} {day}\ncủa {in_full(letter.issuer)})",
+        f"(Kèm theo {kind} số {letter.number} {day}\ncủa {full_body_name(letter.issuer)})",
     )
 
 
-def decision(  # noqa: PLR0913 — each is a part of the form
+def decision_paper(  # noqa: PLR0913 — each is a part of the form
     letter: Letterhead,
     year: CouncilYear,
     *,
@@ -136,7 +138,7 @@ def decision(  # noqa: PLR0913 — each is a part of the form
     sign = letter.signature
     if not by_council:
         sign = replace(sign, lines=tuple(line for line in sign.lines if not line.startswith("TM.")))
-    issuer = in_full(letter.issuer)
+    issuer = full_body_name(letter.issuer)
     return with_committee_head(
         letter.paper(
             title="Quyết định",
@@ -159,7 +161,10 @@ def decision(  # noqa: PLR0913 — each is a part of the form
 
 
 def head_title(name: str, rules: Regulation) -> str:
-    """Return the title of an organisation's head: the regulation's, else the customary one."""
+    """Return the title of an organisation's head.
+
+    It is «Chủ tịch» for a people's committee; otherwise the regulation's, or the customary one.
+    """
     if is_committee(name):
         return "Chủ tịch"
     usual = "Giám đốc" if name.startswith("Sở ") else "Thủ trưởng"

@@ -1,4 +1,8 @@
-"""The records (biên bản) of the council: the minutes of a session, and the count of a ballot."""
+"""The records (biên bản) of the council: the minutes of a session, and the count of a ballot.
+
+`roll` is the session's attendance, and `year` the council's data for the season, with its events in
+`proceedings`. `letter` is the letterhead; its `particulars` are what the user typed, such as times.
+"""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import date
@@ -9,7 +13,7 @@ from ledger.aggregates.dispute.events import Ballot
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.grade import GradeDecided
 from ledger.aggregates.meeting import ContentRecorded, Meeting
-from ledger.exports.documents.council import CouncilYear, collectives
+from ledger.exports.documents.council import CouncilYear, collectives_text
 from ledger.exports.documents.grade_decision import grade_list
 from ledger.exports.documents.office import BLANK, Letterhead, day_in_words
 from ledger.exports.documents.parts import (
@@ -23,14 +27,14 @@ from ledger.exports.documents.parts import (
     Receivers,
     Signature,
     Signatures,
-    head,
+    header_row,
 )
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet
-from ledger.questions.awarding.proceedings import subject
+from ledger.questions.awarding.proceedings import subject_code
 from ledger.questions.disagreements.roll_call import Attendee, RollCall
-from ledger.questions.plain_words import plainly, sentence
+from ledger.questions.plain_words import reword_plainly, sentence
 
 Ballots = Sequence[Recorded[AwardBallotRecorded]]
 Item = tuple[str, list[Part]]
@@ -54,10 +58,14 @@ def council_minutes(
     """
     stream, proceedings = Meeting.stream_id(roll.season, roll.meeting), year.proceedings
     items = [*_disagreements(roll, stream, year, matter, outcomes or {}), *_awards(stream, year)]
-    if grades := proceedings.of(GradeDecided, lambda e: e.meeting == stream):
-        last = {r.stream: r for r in grades}
+    if grades := proceedings.events_of_type(GradeDecided, lambda e: e.meeting == stream):
+        last = {event.stream: event for event in grades}
         items.append(("Xếp loại thi đua", [grade_list(year, [*last.values()])]))
-    remarks = [r.facts.content for r in proceedings.of(ContentRecorded) if r.stream == stream]
+    remarks = [
+        event.facts.content
+        for event in proceedings.events_of_type(ContentRecorded)
+        if event.stream == stream
+    ]
     if others := [Paragraph(sentence(text)) for text in remarks if text]:
         items.append(("Nội dung khác", [*others]))
     agenda: list[Part] = []
@@ -69,7 +77,7 @@ def council_minutes(
         if numerator
         else ""
     )
-    end_time = letter.typed.ended or _HOUR
+    end_time = letter.particulars.ended or _HOUR
     return letter.paper(
         title="Biên bản",
         dated=False,
@@ -97,11 +105,11 @@ def ballot_record(
             "«Ghi kết quả bỏ phiếu của Hội đồng»"
         )
     last = ballots[-1].facts
-    day = roll.held_on if roll else letter.typed.date
+    day = roll.held_on if roll else letter.particulars.date
     return letter.paper(
         title="Biên bản",
         dated=False,
-        about=f"Kiểm phiếu đề nghị tặng {year.award(last.level)} {letter.year}",
+        about=f"Kiểm phiếu đề nghị tặng {year.award_phrase(last.level)} {letter.year}",
         parts=(
             *_opening(day, roll, letter),
             Heading("1. Thành viên bỏ phiếu"),
@@ -110,14 +118,16 @@ def ballot_record(
             _count_table(ballots, year),
             Heading("3. Kết luận"),
             *_conclusion(ballots, year),
-            Paragraph(f"Việc kiểm phiếu kết thúc lúc {letter.typed.ended or _HOUR} cùng ngày./."),
+            Paragraph(
+                f"Việc kiểm phiếu kết thúc lúc {letter.particulars.ended or _HOUR} cùng ngày./."
+            ),
             *_signature_parts(roll, letter),
         ),
     )
 
 
 def _opening(day: date | None, roll: RollCall | None, letter: Letterhead) -> list[Part]:
-    particulars = letter.typed
+    particulars = letter.particulars
     on = day_in_words(particulars.model_copy(update={"date": day}))
     chair, secretary = _officers(roll, letter)
     lines = {"Địa điểm:": particulars.hall, "Chủ trì:": chair, "Thư ký:": secretary}
@@ -134,8 +144,9 @@ def _officers(roll: RollCall | None, letter: Letterhead) -> tuple[str, str]:
         return ", ".join(filter(None, (seat.name, seat.title))) if seat and seat.is_named else ""
 
     chair, secretary = (roll.chair, roll.secretary) if roll else (None, None)
-    return letter.typed.chair or name_and_title(chair), letter.typed.secretary or name_and_title(
-        secretary
+    return (
+        letter.particulars.chair or name_and_title(chair),
+        letter.particulars.secretary or name_and_title(secretary),
     )
 
 
@@ -152,7 +163,7 @@ def _attendance(roll: RollCall) -> PrintedTable:
     has_titles = any(member.title for member in roll.members)
     return PrintedTable(
         widths=(12, 48, None, 34) if has_titles else (12, None, 62),
-        head=head("STT", "Thành viên", *(["Chức vụ"] if has_titles else []), "Dự họp"),
+        head=header_row("STT", "Thành viên", *(["Chức vụ"] if has_titles else []), "Dự họp"),
         rows=tuple(
             PrintedRow(
                 (
@@ -180,29 +191,29 @@ def _disagreements(
     of each decision that is still in force to the text of its outcome.
     """
     proceedings = year.proceedings
-    ballots = proceedings.of(CouncilBallotRecorded, lambda e: e.meeting == stream)
-    decisions = proceedings.of(CouncilDecisionIssued, lambda e: e.meeting == stream)
-    reservations = proceedings.of(OpinionReserved, lambda e: e.meeting == stream)
+    ballots = proceedings.events_of_type(CouncilBallotRecorded, lambda e: e.meeting == stream)
+    decisions = proceedings.events_of_type(CouncilDecisionIssued, lambda e: e.meeting == stream)
+    reservations = proceedings.events_of_type(OpinionReserved, lambda e: e.meeting == stream)
     outcome_events: list[AnyRecorded] = [*ballots, *decisions]
-    matters = {subject(event): event.facts.matter for event in ballots}
-    matters |= {subject(event): event.facts.matter for event in decisions}
+    matters = {subject_code(event): event.facts.matter for event in ballots}
+    matters |= {subject_code(event): event.facts.matter for event in decisions}
     for code, disputed_matter in matters.items():
         parts = [
             part
             for event in ballots
-            if subject(event) == code
+            if subject_code(event) == code
             for part in _vote_paragraphs(event.facts, roll)
         ]
         parts = parts or [
             part
             for event in decisions
-            if subject(event) == code
+            if subject_code(event) == code
             for part in _decision_paragraphs(event.facts, year, outcomes.get(event.position))
         ]
         faults = (
             fault
             for event in outcome_events
-            if subject(event) == code
+            if subject_code(event) == code
             for fault in proceedings.faults(event)
         )
         parts += [Paragraph(f"{says}.", "Lưu ý:") for says in dict.fromkeys(faults)]
@@ -213,7 +224,7 @@ def _disagreements(
                 "Đơn vị bảo lưu ý kiến:",
             )
             for event in reservations
-            if subject(event) == code
+            if subject_code(event) == code
         ]
         yield (
             f"Giải quyết ý kiến của {year.name(disputed_matter.raised_by)}",
@@ -224,7 +235,7 @@ def _disagreements(
 def _vote_paragraphs(ballot: CouncilBallotRecorded, roll: RollCall) -> Iterator[Paragraph]:
     if ballot.motion:
         yield Paragraph(sentence(ballot.motion.words()), "Phương án biểu quyết:")
-    result = "được thông qua" if ballot.ballot.carried else "không được thông qua"
+    result = "được thông qua" if ballot.ballot.has_passed else "không được thông qua"
     yield Paragraph(f"{_tally(ballot.ballot)} Phương án {result}.", "Kết quả:")
     names = {seat.code: seat.name for seat in roll.members}
     if dissenters := [names.get(code, "Người ngoài Hội đồng") for code in ballot.reserved_by]:
@@ -237,7 +248,7 @@ def _decision_paragraphs(
     decision: CouncilDecisionIssued, year: CouncilYear, outcome: str | None
 ) -> Iterator[Paragraph]:
     points = "".join(
-        f"; {plainly(f'tiêu chí {effect.criterion}')} của {year.name(effect.unit)} "
+        f"; {reword_plainly(f'tiêu chí {effect.criterion}')} của {year.name(effect.unit)} "
         f"được {viet(effect.after)} điểm"
         for effect in decision.effects
     )
@@ -256,8 +267,8 @@ def _tally(count: Ballot) -> str:
 def _awards(stream: str, year: CouncilYear) -> Iterator[Item]:
     """Yield an agenda item for each round of voting on an award.
 
-    The ledger has one event per unit. Events for the same award and the same voters form one
-    round, until a unit comes up a second time.
+    The ledger has one event per unit. Events for the same award, with the same counts of voters
+    and votes needed, form one round until a unit comes up a second time.
     """
     rounds: list[list[Recorded[AwardBallotRecorded]]] = []
     for event in year.proceedings.ballots():
@@ -275,7 +286,7 @@ def _awards(stream: str, year: CouncilYear) -> Iterator[Item]:
     for ballots in rounds:
         first = ballots[0].facts
         yield (
-            f"Bỏ phiếu đề nghị tặng {year.award(first.level)}",
+            f"Bỏ phiếu đề nghị tặng {year.award_phrase(first.level)}",
             [Paragraph(_voters(first)), _count_table(ballots, year), *_conclusion(ballots, year)],
         )
 
@@ -302,12 +313,12 @@ def _count_table(ballots: Ballots, year: CouncilYear) -> PrintedTable:
             share,
             pass_label if facts.met else "Không đạt",
         )
-        name_cells = (Cell(str(number), "center"), Cell(year.name(subject(event))))
+        name_cells = (Cell(str(number), "center"), Cell(year.name(subject_code(event))))
         cells = (Cell("" if figure is None else str(figure), "center") for figure in figures)
         rows.append(PrintedRow((*name_cells, *cells)))
     return PrintedTable(
         widths=(12, None, 19, 19, 17, 19, 25),
-        head=head(
+        head=header_row(
             "STT", "Tên tập thể", "Đồng ý", "Không đồng ý", "Phiếu trắng", "Tỷ lệ đồng ý", "Kết quả"
         ),
         rows=tuple(rows),
@@ -323,9 +334,11 @@ def _conclusion(ballots: Ballots, year: CouncilYear) -> list[Paragraph]:
 
 
 def _passing_sentence(ballots: Ballots, year: CouncilYear) -> str:
-    passing_units = [year.name(subject(r)) for r in ballots if r.facts.met]
+    passing_units = [year.name(subject_code(r)) for r in ballots if r.facts.met]
     if not passing_units:
         return "Không tập thể nào đủ số phiếu đồng ý."
     if len(passing_units) == len(ballots) > 1:
-        return f"Cả {collectives(len(passing_units))} đều đủ số phiếu đồng ý."
-    return f"Có {collectives(len(passing_units))} đủ số phiếu đồng ý: {'; '.join(passing_units)}."
+        return f"Cả {collectives_text(len(passing_units))} đều đủ số phiếu đồng ý."
+    return (
+        f"Có {collectives_text(len(passing_units))} đủ số phiếu đồng ý: {'; '.join(passing_units)}."
+    )

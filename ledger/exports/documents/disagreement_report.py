@@ -1,8 +1,11 @@
 """The report (báo cáo) that asks the council to decide what a cluster could not agree on.
 
-It is built from the `HearingSheet`, the query result for one disagreement, whose `matter`
-is what is disputed. Other documents on disagreements reuse the helpers here.
+It is built from the `HearingSheet`, the query result for one disagreement, whose `matter` is what
+is disputed. `names.within` replaces the codes in a text by names, and `names.kind` is the word for
+the cluster. Other documents on disagreements reuse the helpers here.
 """
+
+from decimal import Decimal
 
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
@@ -13,7 +16,7 @@ from ledger.exports.documents.parts import (
     PrintedRow,
     PrintedTable,
 )
-from ledger.exports.documents.scores import ClusterNames, most, papers
+from ledger.exports.documents.scores import ClusterNames, document_names, max_points_text
 from ledger.kernel.values import viet, viet_day
 from ledger.questions.disagreements.hearing_sheet import HearingSheet, SideView
 from ledger.questions.plain_words import sentence
@@ -43,9 +46,9 @@ def disagreement_report(
                 "chưa thống nhất được:"
             ),
             Heading("1. Nội dung có ý kiến khác nhau"),
-            Paragraph(matter(sheet, names)),
+            Paragraph(describe_matter(sheet, names)),
             Heading("2. Quan điểm của các bên"),
-            sides(sheet, names),
+            sides_table(sheet, names),
             Heading(f"3. Việc xem xét trong {names.kind}"),
             *map(Paragraph, course),
             Heading("4. Đề nghị"),
@@ -58,7 +61,7 @@ def disagreement_report(
     )
 
 
-def matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False) -> str:
+def describe_matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False) -> str:
     """Describe what the disagreement is about, in a sentence or two.
 
     Set `introduced` if the document has just named the unit that raised it. A claim on that
@@ -66,7 +69,7 @@ def matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False
     disputed fact and the unit's request.
     """
     row, line = sheet.matter, sheet.line
-    text = sentence(names.within(sheet.matter.led(row.says)))
+    text = sentence(names.within(sheet.matter.with_leader_titles(row.says)))
     if introduced and row.kind == "RANKING":
         text = _ranking(sheet, names)
     if row.level:
@@ -84,7 +87,8 @@ def matter(sheet: HearingSheet, names: ClusterNames, *, introduced: bool = False
     is_total = line.criterion == TOTAL_LINE
     title = "Tổng điểm" if is_total else f"Tiêu chí {line.criterion} «{line.name}»"
     figures = (
-        f"{title}: tối đa {most(line)} điểm; {names.first_scored} {viet(line.own)}{review}{claim}."
+        f"{title}: tối đa {max_points_text(line)} điểm; "
+        f"{names.first_points_label} {viet(line.own)}{review}{claim}."
     )
     if row.changed_to is not None:
         when = "nay" if row.is_unresolved else "đến khi giải quyết"
@@ -103,7 +107,7 @@ def _ranking(sheet: HearingSheet, names: ClusterNames) -> str:
     return f"Thứ tự giữa các đơn vị {tie}: {unit_names}."
 
 
-def orders(sheet: HearingSheet, names: ClusterNames) -> list[str]:
+def tie_break_sentences(sheet: HearingSheet, names: ClusterNames) -> list[str]:
     """Return a sentence for each tie that the decision broke."""
     return [
         f"Thứ tự xét {names.rules.award_name(level)}: "
@@ -112,19 +116,9 @@ def orders(sheet: HearingSheet, names: ClusterNames) -> list[str]:
     ]
 
 
-def sides(sheet: HearingSheet, names: ClusterNames, size: float = 12) -> PrintedTable:
+def sides_table(sheet: HearingSheet, names: ClusterNames, size: float = 12) -> PrintedTable:
     """Return the sides next to each other: the figure, the reasons, the documents."""
-    points = [
-        next(
-            (
-                statement.points
-                for statement in reversed(side.statements)
-                if statement.points is not None
-            ),
-            None,
-        )
-        for side in sheet.sides
-    ]
+    points = [_last_points(side) for side in sheet.sides]
     reasons = [
         "\n".join(
             f"{sentence(statement.says)}{names.attribution_of(statement.event)}"
@@ -133,8 +127,8 @@ def sides(sheet: HearingSheet, names: ClusterNames, size: float = 12) -> Printed
         )
         for side in sheet.sides
     ]
-    documents = [papers([p.document for p in side.papers]) for side in sheet.sides]
-    headings = [Cell(side_named(side, names), "center", bold=True) for side in sheet.sides]
+    documents = [document_names([p.document for p in side.papers]) for side in sheet.sides]
+    headings = [Cell(side_label(side, names), "center", bold=True) for side in sheet.sides]
     rows = [
         PrintedRow(
             (Cell("Mức điểm", bold=True), *(Cell(viet(p), "center", bold=True) for p in points))
@@ -150,7 +144,12 @@ def sides(sheet: HearingSheet, names: ClusterNames, size: float = 12) -> Printed
     )
 
 
-def side_named(side: SideView, names: ClusterNames) -> str:
+def _last_points(side: SideView) -> Decimal | None:
+    points = (statement.points for statement in reversed(side.statements))
+    return next((figure for figure in points if figure is not None), None)
+
+
+def side_label(side: SideView, names: ClusterNames) -> str:
     """Return the label of a party: a member unit's name, or else the party's role."""
     return names.names.get(side.body, side.body) if side.role == "MEMBER" else side.role_name
 

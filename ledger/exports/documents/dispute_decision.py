@@ -1,7 +1,13 @@
-"""The council's decision (quyết định) on a disagreement, and the cluster head's notice of it.
+"""Build two documents: the council's decision (quyết định) on a disagreement, and its notice.
 
-Both are built from the `HearingSheet`, the query result for one disagreement. Its `matter`
-is what is disputed, and its `ruling` describes the decision's consequences.
+A unit disagrees with a score or result, the awards council decides, and the cluster's head notifies
+the members. A decision has a preamble (`grounds`), numbered articles, the parties `bound` by it,
+and those who get `copies`.
+
+Both are built from the `HearingSheet`, the query result for one disagreement. Its `matter` is what
+is disputed, `fact` a disputed rating or document of another organisation, `effects` the points that
+the decision set, `orders` the ties that it broke, and `ruling` its other consequences.
+`year.name` and `names.within` turn codes into names, alone and inside a sentence.
 """
 
 from collections.abc import Sequence
@@ -14,19 +20,19 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.dispute.events import Effect
 from ledger.aggregates.meeting import Meeting
-from ledger.exports.documents.council import CouncilYear, decision, list_items
-from ledger.exports.documents.disagreement_report import matter, orders
+from ledger.exports.documents.council import CouncilYear, decision_paper, list_items
+from ledger.exports.documents.disagreement_report import describe_matter, tie_break_sentences
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import Paragraph, PrintedPaper
-from ledger.exports.documents.scores import ClusterNames, papers
+from ledger.exports.documents.scores import ClusterNames, document_names
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.awarding.proceedings import subject
+from ledger.questions.awarding.proceedings import subject_code
 from ledger.questions.disagreements.handovers import FollowUp
 from ledger.questions.disagreements.hearing_sheet import HearingSheet
 from ledger.questions.disagreements.rulings import RulingView
 from ledger.questions.organising.directory import short_name
-from ledger.questions.plain_words import plainly, sentence
+from ledger.questions.plain_words import reword_plainly, sentence
 
 _RULINGS = {
     "STANDS": "Không chấp nhận ý kiến của {unit}; giữ nguyên kết quả đã có.",
@@ -43,43 +49,60 @@ def dispute_decision(
     It binds the council's secretariat, the cluster and the units concerned; other organisations
     only get requests. Raises Refused if the council has neither decided nor passed a motion.
     """
-    row, ruling = sheet.matter, sheet.ruling or RulingView()
-    unit = year.name(row.raised_by)
+    matter = sheet.matter
+    unit = year.name(matter.raised_by)
     verdict = _current_decision(sheet, year)
-    units = [row.raised_by, row.unit, row.instead, verdict and verdict.chosen]
-    units += (effect.unit for effect in sheet.effects)
-    units += (shift.unit for shift in ruling.shifts if shift.at_stake)
-    asked_bodies = [request.body for request in _requests(ruling, year)]
-    asked_bodies += (
-        [ruling.referred_to]
-        if ruling.referred_to and ruling.referred_to not in asked_bodies
-        else []
-    )
-    is_outside = bool(sheet.fact) or row.kind == "SCORE"
-    units += [] if is_outside else [ruling.referred_to]
-    units += (code for code in asked_bodies if code == names.head_unit)
-    cluster, unit_names = short_name(names.cluster), (year.name(code) for code in units if code)
-    *bound, last = dict.fromkeys((year.standing_body, cluster, *unit_names))
+    asked_bodies = _asked_bodies(sheet.ruling or RulingView(), year)
+    is_head_asked = names.head_unit in asked_bodies
+    bound_codes = _parties(sheet, verdict)
+    if is_head_asked:  # the unit that heads the cluster is bound, not merely asked
+        bound_codes.append(names.head_unit)
+    cluster = short_name(names.cluster)
+    unit_names = (year.name(code) for code in bound_codes if code)
+    bound_names = [*dict.fromkeys((year.standing_body, cluster, *unit_names))]
     copies = [
-        name for name in map(year.name, asked_bodies) if name not in {*bound, last, year.council}
+        name for name in map(year.name, asked_bodies) if name not in {*bound_names, year.council}
     ]
-    copies += [f"{cluster} (để thực hiện)"] if names.head_unit in asked_bodies else []
-    notice = Paragraph(f"{row.head} thông báo Quyết định này tới các đơn vị thành viên.")
+    if is_head_asked:
+        copies.append(f"{cluster} (để thực hiện)")  # "for action"
+    notice = Paragraph(f"{matter.head} thông báo Quyết định này tới các đơn vị thành viên.")
     notices = [[notice]] if year.rules.asks_for("dispute.notice") else []
-    report = papers(sheet.report.documents) if sheet.report else ""
-    return decision(
+    report = document_names(sheet.report.documents) if sheet.report else ""
+    return decision_paper(
         letter,
         year,
         about=f"Về việc giải quyết ý kiến khác nhau của {unit}",
         by_council=True,
         grounds=[
-            f"Xét ý kiến ngày {viet_day(row.raised_on)} của {unit}{report and f' và {report}'}",
+            f"Xét ý kiến ngày {viet_day(matter.raised_on)} của {unit}{report and f' và {report}'}",
             *_vote_grounds(sheet, verdict, year),
         ],
         articles=[*_articles(sheet, names, year, letter), *notices],
-        bound=f"{', '.join(bound)} và {last}",
+        bound=f"{', '.join(bound_names[:-1])} và {bound_names[-1]}",
         copies=copies,
     )
+
+
+def _asked_bodies(ruling: RulingView, year: CouncilYear) -> list[str]:
+    """Return the organisations that the decision asks to act, or refers the matter to."""
+    bodies = [request.body for request in _requests(ruling, year)]
+    if ruling.referred_to and ruling.referred_to not in bodies:
+        bodies.append(ruling.referred_to)
+    return bodies
+
+
+def _parties(sheet: HearingSheet, verdict: CouncilDecisionIssued | None) -> list[str | None]:
+    """Return the codes of those whom the decision names or affects; None fills an empty role."""
+    matter, ruling = sheet.matter, sheet.ruling or RulingView()
+    # `instead` is the unit claimed to deserve a nomination or the leadership.
+    parties = [matter.raised_by, matter.unit, matter.instead, verdict.chosen if verdict else None]
+    parties += (effect.unit for effect in sheet.effects)
+    parties += (shift.unit for shift in ruling.shifts if shift.at_stake)  # an award or grade moves
+    # On a score or another organisation's fact, a referral is a request and binds nobody.
+    is_referral_a_request = bool(sheet.fact) or matter.kind == "SCORE"
+    if not is_referral_a_request:
+        parties.append(ruling.referred_to)
+    return parties
 
 
 def dispute_notice(
@@ -90,18 +113,16 @@ def dispute_notice(
         raise Refused(f"{year.council} chưa quyết định về ý kiến này, nên chưa có gì để thông báo")
     notices = [
         event
-        for event in year.proceedings.of(CouncilDecisionNotified)
-        if subject(event) == sheet.dispute
+        for event in year.proceedings.events_of_type(CouncilDecisionNotified)
+        if subject_code(event) == sheet.dispute
     ]
     notices = [event for event in notices if event.order > sheet.decision.order]
     members = (unit for unit, cluster in year.clusters.items() if cluster == sheet.matter.cluster)
     addressees = [*map(year.name, notices[-1].facts.addressees if notices else members)]
     unit = year.name(sheet.matter.raised_by)
-    articles = [
-        part
-        for number, (begin, *rest) in enumerate(_articles(sheet, names, year, letter), 1)
-        for part in (replace(begin, lead=f"Điều {number}."), *rest)
-    ]
+    articles: list[Paragraph] = []
+    for number, (opening, *rest) in enumerate(_articles(sheet, names, year, letter), 1):
+        articles += (replace(opening, lead=f"Điều {number}."), *rest)  # "Article 1."
     return letter.paper(
         title="Thông báo",
         about=f"Quyết định giải quyết ý kiến khác nhau của {unit}",
@@ -121,70 +142,98 @@ def _current_decision(sheet: HearingSheet, year: CouncilYear) -> CouncilDecision
 
 
 def _decisions(sheet: HearingSheet, year: CouncilYear) -> list[CouncilDecisionIssued]:
-    events = year.proceedings.of(CouncilDecisionIssued)
-    return [r.facts for r in events if subject(r) == sheet.dispute]
+    events = year.proceedings.events_of_type(CouncilDecisionIssued)
+    return [event.facts for event in events if subject_code(event) == sheet.dispute]
 
 
 def _articles(
     sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
 ) -> list[list[Paragraph]]:
     """Return the articles: the ruling, its effects, requests to others, the decision replaced."""
-    row, vote, ruling = sheet.matter, sheet.ballot, sheet.ruling or RulingView()
-    unit = year.name(row.raised_by)
-    verdict = _current_decision(sheet, year)
-    if verdict:
-        conclusion = _ruling(year, sheet, verdict.outcome, verdict.effects)
-    elif vote and vote.motion and vote.ballot.carried:
-        scored_unit, line, points = (
-            row.unit or row.raised_by,
-            row.criterion or "",
-            vote.motion.points,
-        )
-        effects = [] if points is None else [Effect(unit=scored_unit, criterion=line, after=points)]
-        conclusion = _ruling(year, sheet, vote.motion.outcome or ruling.outcome, effects)
-        if sheet.open_tie:  # a vote names no order, so the paper leaves room for it
-            conclusion += f" Thứ tự xét {year.rules.award_name(sheet.open_tie)}: ……………"
-    else:
-        raise Refused(
-            f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
-            "hoặc lập dự thảo từ phiếu ghi quyết định"
-        )
-    does = (sentence(names.within(sheet.matter.led(says))) for says in ruling.does)
-    is_named = verdict and (verdict.effects or verdict.chosen or sheet.orders)
-    is_open = row.outcome != "STANDS" if sheet.is_in_words else row.outcome == "OTHERWISE"
-    reasons = verdict and verdict.reasons
-    reasons_label = "Cụ thể" if is_open and not is_named else "Lý do"
-    topic = "công tác" if row.kind in {"LEADERSHIP", "OTHER"} else "kết quả"
-    articles = [
-        [
-            Paragraph(f"Giải quyết ý kiến của {unit} về {topic} thi đua {letter.year} như sau:"),
-            Paragraph(f"1. Nội dung: {matter(sheet, names, introduced=True)}"),
-            Paragraph(
-                " ".join(filter(None, ("2. Kết luận:", conclusion, *does, *orders(sheet, names))))
-            ),
-            *([Paragraph(f"3. {reasons_label}: {sentence(reasons)}")] if reasons else []),
-        ]
-    ]
+    ruling = sheet.ruling or RulingView()
+    articles = [_ruling_article(sheet, names, year, letter)]
     if ruling.changes:
         changes = list_items([names.within(says) for says in ruling.changes])
         articles.append(
             [Paragraph("Theo Điều 1, kết quả của các đơn vị thay đổi như sau:"), *changes]
         )
-    requests = [
-        f"Đề nghị {year.name(request.body)}"
-        f"{f' ({row.head})' if request.body == names.head_unit else ''} "
-        f"{names.within(request.asks)}."
-        for request in _requests(ruling, year)
-    ]
-    if requests[1:]:
+    requests = []
+    for request in _requests(ruling, year):
+        head_title = f" ({sheet.matter.head})" if request.body == names.head_unit else ""
+        addressee = f"{year.name(request.body)}{head_title}"
+        requests.append(f"Đề nghị {addressee} {names.within(request.asks)}.")
+    if len(requests) > 1:
         articles.append([Paragraph("Tổ chức thực hiện:"), *list_items(requests, numbered=True)])
     elif requests:
         articles.append([Paragraph(requests[0])])
-    # Earlier decisions on this disagreement, without the current one.
-    past = _decisions(sheet, year)[: -1 if verdict else None]
-    if past and any(subject(r) == sheet.dispute for r in year.proceedings.of(DisagreementReopened)):
-        articles.append([Paragraph(f"Quyết định này thay thế {past[-1].document.printed}.")])
+    if old_decision := _replaced_decision(sheet, year):
+        articles.append([Paragraph(f"Quyết định này thay thế {old_decision.document.printed}.")])
     return articles
+
+
+def _ruling_article(
+    sheet: HearingSheet, names: ClusterNames, year: CouncilYear, letter: Letterhead
+) -> list[Paragraph]:
+    """Return Article 1: the matter (Nội dung), the conclusion (Kết luận), and any reasons."""
+    matter, ruling = sheet.matter, sheet.ruling or RulingView()
+    unit = year.name(matter.raised_by)
+    verdict = _current_decision(sheet, year)
+    if verdict:
+        conclusion = _ruling(year, sheet, verdict.outcome, verdict.effects)
+    else:
+        conclusion = _ruling_from_vote(year, sheet, ruling)
+    other_rulings = (
+        sentence(names.within(matter.with_leader_titles(says))) for says in ruling.does
+    )
+    topic = "công tác" if matter.kind in {"LEADERSHIP", "OTHER"} else "kết quả"  # work, results
+    article = [
+        Paragraph(f"Giải quyết ý kiến của {unit} về {topic} thi đua {letter.year} như sau:"),
+        Paragraph(f"1. Nội dung: {describe_matter(sheet, names, introduced=True)}"),
+    ]
+    sentences = ("2. Kết luận:", conclusion, *other_rulings, *tie_break_sentences(sheet, names))
+    article.append(Paragraph(" ".join(filter(None, sentences))))
+    if verdict and verdict.reasons:
+        label = _reasons_label(sheet, verdict)
+        article.append(Paragraph(f"3. {label}: {sentence(verdict.reasons)}"))
+    return article
+
+
+def _reasons_label(sheet: HearingSheet, verdict: CouncilDecisionIssued) -> str:
+    """Return "Specifically" if only the free text says what was decided, else "Reasons"."""
+    if verdict.effects or verdict.chosen or sheet.orders:
+        return "Lý do"
+    if sheet.is_in_words:  # such a matter has no remedy other than free text
+        return "Lý do" if sheet.matter.outcome == "STANDS" else "Cụ thể"
+    return "Cụ thể" if sheet.matter.outcome == "OTHERWISE" else "Lý do"
+
+
+def _replaced_decision(sheet: HearingSheet, year: CouncilYear) -> CouncilDecisionIssued | None:
+    """Return the previous decision if the disagreement was reopened, else None."""
+    decisions = _decisions(sheet, year)
+    earlier_decisions = decisions[:-1] if sheet.decision else decisions  # a draft is not among them
+    if not earlier_decisions:
+        return None
+    reopenings = year.proceedings.events_of_type(DisagreementReopened)
+    was_reopened = any(subject_code(event) == sheet.dispute for event in reopenings)
+    return earlier_decisions[-1] if was_reopened else None
+
+
+def _ruling_from_vote(year: CouncilYear, sheet: HearingSheet, ruling: RulingView) -> str:
+    """Return the ruling of a draft, from the motion that passed. Raises Refused if none did."""
+    row, vote = sheet.matter, sheet.ballot
+    if not (vote and vote.motion and vote.ballot.has_passed):
+        raise Refused(
+            f"{year.council} chưa thông qua phương án nào về ý kiến này; hãy biểu quyết trước, "
+            "hoặc lập dự thảo từ phiếu ghi quyết định"
+        )
+    effects = []
+    if vote.motion.points is not None:
+        unit = row.unit or row.raised_by
+        effects.append(Effect(unit=unit, criterion=row.criterion or "", after=vote.motion.points))
+    text = _ruling(year, sheet, vote.motion.outcome or ruling.outcome, effects)
+    if sheet.open_tie:  # a vote names no order, so the paper leaves room for it
+        text += f" Thứ tự xét {year.rules.award_name(sheet.open_tie)}: ……………"
+    return text
 
 
 def _requests(ruling: RulingView, year: CouncilYear) -> list[FollowUp]:
@@ -207,14 +256,15 @@ def _ruling(
     """
     unit = year.name(sheet.matter.raised_by)
     lines = [
-        f"{plainly(f'Điểm tiêu chí {effect.criterion}')} của {year.name(effect.unit)} "
+        f"{reword_plainly(f'Điểm tiêu chí {effect.criterion}')} của {year.name(effect.unit)} "
         f"là {viet(effect.after)} điểm"
         + (", đã tính trong điểm chưa chia theo tiêu chí." if effect.itemises else ".")
         for effect in effects
     ]
+    is_outcome_evident = outcome == "OTHERWISE" and (lines or sheet.orders or sheet.open_tie)
     if sheet.ruling and sheet.ruling.is_partial:
-        lines.insert(0, f"Chấp nhận một phần ý kiến của {unit}.")
-    elif outcome and not (outcome == "OTHERWISE" and (lines or sheet.orders or sheet.open_tie)):
+        lines.insert(0, f"Chấp nhận một phần ý kiến của {unit}.")  # "accepted in part"
+    elif outcome and not is_outcome_evident:
         lines.insert(0, _RULINGS[outcome].format(unit=unit))
     return " ".join(lines)
 
@@ -224,16 +274,17 @@ def _vote_grounds(
 ) -> list[str]:
     """Return the preamble line that cites the session, vote and motion; empty if none is known."""
     vote = sheet.ballot
-    count = vote.ballot if vote else verdict.ballot if verdict else None
+    vote_or_verdict = vote or verdict  # a decision may carry its own count of votes
+    count = vote_or_verdict.ballot if vote_or_verdict else None
     meeting = (vote.meeting if vote else None) or (verdict.meeting if verdict else None) or ""
-    session = year.proceedings.sessions().get(
-        Meeting.stream_id(sheet.season, meeting.split("/")[-1])
-    )
+    meeting_code = meeting.split("/")[-1]
+    session = year.proceedings.sessions().get(Meeting.stream_id(sheet.season, meeting_code))
     at_session = f" tại phiên họp ngày {viet_day(session.held_on)}" if session else ""
     if count is None:
         return [f"Theo kết quả xem xét của Hội đồng{at_session}"] if session else []
     motion = f" với phương án {vote.motion.words()}" if vote and vote.motion else ""
     if sheet.tied and vote and vote.motion and vote.motion.outcome == "OTHERWISE":
+        # On a tie, "otherwise" is worded as "not to rank the claiming unit first".
         motion = f" với phương án không xếp {year.name(sheet.matter.raised_by)} trước"
     tally = f"{count.votes_for}/{count.members} thành viên đồng ý{motion}"
     return [f"Theo kết quả biểu quyết của Hội đồng{at_session} ({tally})"]

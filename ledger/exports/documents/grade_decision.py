@@ -1,10 +1,16 @@
-"""The decision that recognises the grades (xếp loại) of a cluster's units."""
+"""Draft the official decision that recognises the grades (xếp loại) of a cluster's units."""
 
 from collections import Counter
 from collections.abc import Sequence
 
 from ledger.aggregates.grade import GradeDecided
-from ledger.exports.documents.council import CouncilYear, annex, collectives, decision, list_items
+from ledger.exports.documents.council import (
+    CouncilYear,
+    annex,
+    collectives_text,
+    decision_paper,
+    list_items,
+)
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import (
     Cell,
@@ -13,13 +19,13 @@ from ledger.exports.documents.parts import (
     PrintedPaper,
     PrintedRow,
     PrintedTable,
-    head,
+    header_row,
 )
 from ledger.kernel.actors import Role
 from ledger.kernel.events import Recorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet, viet_day
-from ledger.questions.awarding.proceedings import subject
+from ledger.questions.awarding.proceedings import subject_code
 from ledger.questions.organising.directory import short_name
 
 Grades = Sequence[Recorded[GradeDecided]]
@@ -32,7 +38,7 @@ def last_grades(year: CouncilYear, cluster: str) -> Grades:
     )
 
 
-def by_council(grades: Grades, council: str) -> bool:
+def is_decided_by_council(grades: Grades, council: str) -> bool:
     """Return whether the council itself decided the grades, not the office that it works for."""
     if not grades:
         return False
@@ -51,21 +57,23 @@ def grade_decision(
             f"chưa đơn vị nào của {name} được quyết định xếp loại; hãy lập dự thảo từ phiếu "
             "«Quyết định xếp loại các đơn vị của cụm, khối»"
         )
-    counts = Counter(event.facts.name for event in _in_order(year, grades))
+    counts = Counter(event.facts.name for event in _best_first(year, grades))
     articles: list[Sequence[Part]] = [
         [
             Paragraph(
-                f"Công nhận kết quả xếp loại thi đua {letter.year} của {collectives(len(grades))} "
+                f"Công nhận kết quả xếp loại thi đua {letter.year} của "
+                f"{collectives_text(len(grades))} "
                 f"thuộc {name} (có danh sách kèm theo), gồm:"
             ),
-            *list_items([f"Loại {grade}: {collectives(n)}" for grade, n in counts.items()]),
+            *list_items([f"Loại {grade}: {collectives_text(n)}" for grade, n in counts.items()]),
         ]
     ]
     earlier = {
-        event.position: event.facts.document.printed for event in year.proceedings.of(GradeDecided)
+        event.position: event.facts.document.printed
+        for event in year.proceedings.events_of_type(GradeDecided)
     }
     replacements = [
-        f"{year.name(subject(event))}, đã xếp loại tại {earlier[event.facts.replaces]}"
+        f"{year.name(subject_code(event))}, đã xếp loại tại {earlier[event.facts.replaces]}"
         + (f". Lý do: {event.facts.reason}" if event.facts.reason else "")
         for event in grades
         if event.facts.replaces in earlier
@@ -78,7 +86,7 @@ def grade_decision(
         grounds.append(
             f"Theo kết quả phiên họp ngày {viet_day(session.held_on)} của {year.council}"
         )
-    return decision(
+    return decision_paper(
         letter,
         year,
         about=f"Về việc công nhận kết quả xếp loại thi đua {letter.year}",
@@ -97,23 +105,23 @@ def grade_list(year: CouncilYear, grades: Grades) -> PrintedTable:
     """Return the units with their points and grades, the best first."""
     return PrintedTable(
         widths=(13, None, 28, 44),
-        head=head("STT", "Tên tập thể", "Tổng điểm", "Xếp loại"),
+        head=header_row("STT", "Tên tập thể", "Tổng điểm", "Xếp loại"),
         rows=tuple(
             PrintedRow(
                 (
                     Cell(str(number), "center"),
-                    Cell(year.name(subject(event))),
+                    Cell(year.name(subject_code(event))),
                     Cell(viet(event.facts.by_rules.points), "right"),
                     Cell(event.facts.name, "center"),
                 )
             )
-            for number, event in enumerate(_in_order(year, grades), start=1)
+            for number, event in enumerate(_best_first(year, grades), start=1)
         ),
         size=13,
     )
 
 
-def _in_order(year: CouncilYear, grades: Grades) -> Grades:
+def _best_first(year: CouncilYear, grades: Grades) -> Grades:
     rank = year.rules.grade_rank
     return sorted(
         grades, key=lambda r: (rank.get(r.facts.grade, len(rank)), -(r.facts.by_rules.points or 0))

@@ -8,7 +8,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import has_meeting
 
-About = Literal["unit", "cluster", "dispute", "council", "meeting", "level"]
+SubjectType = Literal["unit", "cluster", "dispute", "council", "meeting", "level"]
 
 
 class PaperKind(StrEnum):
@@ -49,120 +49,121 @@ class PaperKind(StrEnum):
         return bool(needs.get(self, True))
 
     @property
-    def trait(self) -> Trait:
+    def trait(self) -> PaperTraits:
         """Return the properties of this kind of document."""
         return _TRAITS[self]
 
 
-class Trait(NamedTuple):
+class PaperTraits(NamedTuple):
     """The properties of one kind of document.
 
-    `viet` is its Vietnamese name, and `about` the type of its subject. `symbol` is the
-    abbreviation in its reference number; empty if it has no number. `word` is whether it also
-    comes as an editable Word file. `meeting` is whether the user types a meeting's times, place
-    and officers for it. `act` is the command that cites the signed document, and `also` a
-    command that records part of the same. `period` is what a periodic report covers.
+    `viet_name` is its Vietnamese name, and `subject_type` the type of its subject. `symbol` is the
+    abbreviation in its reference number; empty if it has no number. `has_word_file` is whether it
+    also comes as an editable Word file. `has_meeting_details` is whether the user types a meeting's
+    times, place and officers for it. `act` is the command that cites the signed document, and
+    `partial_act` one that records part of the same. `period` is what a periodic report covers.
     """
 
-    viet: str
-    about: About
+    viet_name: str
+    subject_type: SubjectType
     purpose: str
     symbol: str = ""
-    word: bool = False
-    meeting: bool = False
+    has_word_file: bool = False
+    has_meeting_details: bool = False
     act: str | None = None
     period: Period | None = None
-    also: str | None = None
+    partial_act: str | None = None
 
     @property
     def acts(self) -> tuple[str, ...]:
         """Return the commands from whose request bodies the document can be drafted."""
-        return tuple(filter(None, (self.act, self.also)))
+        return tuple(filter(None, (self.act, self.partial_act)))
 
 
 _TO_COMPLETE = "Số liệu đã điền sẵn; viết thêm phần nhận xét trong bản Word rồi ký bản đó."
 _TRAITS = {
-    PaperKind.HALF_YEAR_REPORT: Trait(
+    PaperKind.HALF_YEAR_REPORT: PaperTraits(
         "Báo cáo 6 tháng", "cluster", _TO_COMPLETE,
-        symbol="BC", word=True, act="year.report", period="HALF_YEAR",
+        symbol="BC", has_word_file=True, act="year.report", period="HALF_YEAR",
     ),
-    PaperKind.SELF_SCORE: Trait(
+    PaperKind.SELF_SCORE: PaperTraits(
         "Phiếu tự chấm điểm", "unit", "Thủ trưởng đơn vị ký, theo điểm tự chấm.",
         act="scorecard.submit",
     ),
-    PaperKind.REVIEW_NOTICE: Trait(
+    PaperKind.REVIEW_NOTICE: PaperTraits(
         "Thông báo kết quả rà soát", "cluster", "Gửi các đơn vị thành viên sau khi rà soát.",
-        symbol="TB", word=True, act="cluster.notify-results",
+        symbol="TB", has_word_file=True, act="cluster.notify-results",
     ),
-    PaperKind.SUMMARY: Trait(
+    PaperKind.SUMMARY: PaperTraits(
         "Bảng tổng hợp kết quả chấm điểm", "cluster", "Kèm báo cáo kết quả chấm điểm.",
-        word=True, act="year.report-agreed-scores",
+        has_word_file=True, act="year.report-agreed-scores",
     ),
-    PaperKind.MINUTES: Trait(
+    PaperKind.MINUTES: PaperTraits(
         "Biên bản họp trừ bị", "cluster", "Thư ký hoàn thiện và ký tại cuộc họp.",
-        symbol="BB", word=True, meeting=True, act="cluster.hold-preparatory",
-        also="cluster.agree-scores",
+        symbol="BB", has_word_file=True, has_meeting_details=True, act="cluster.hold-preparatory",
+        partial_act="cluster.agree-scores",
     ),
-    PaperKind.DISAGREEMENT_REPORT: Trait(
+    PaperKind.DISAGREEMENT_REPORT: PaperTraits(
         "Báo cáo ý kiến khác nhau", "dispute", "Xin Hội đồng quyết định sau cuộc họp trừ bị.",
         symbol="BC", act="dispute.escalate",
     ),
-    PaperKind.HEARING_PAPER: Trait(
+    PaperKind.HEARING_PAPER: PaperTraits(
         "Phiếu hồ sơ giải quyết", "dispute", "Gửi từng thành viên Hội đồng trước khi họp."
     ),
-    PaperKind.SCORE_SHEET: Trait(
+    PaperKind.SCORE_SHEET: PaperTraits(
         "Phiếu chấm điểm", "unit", "Mọi số điểm, ai sửa, vì sao; các bên cùng ký."
     ),
-    PaperKind.RESULT_STATEMENT: Trait(
-        "Bản giải trình", "unit", "Đơn vị được gì, vì sao không được mức cao hơn.", word=True
+    PaperKind.RESULT_STATEMENT: PaperTraits(
+        "Bản giải trình", "unit", "Đơn vị được gì, vì sao không được mức cao hơn.",
+        has_word_file=True
     ),
-    PaperKind.AWARD_PROPOSAL: Trait(
+    PaperKind.AWARD_PROPOSAL: PaperTraits(
         "Tờ trình đề nghị khen thưởng", "council", "Kèm danh sách tập thể được đề nghị.",
-        symbol="TTr", word=True, act="award.propose-all", also="award.propose",
+        symbol="TTr", has_word_file=True, act="award.propose-all", partial_act="award.propose",
     ),
-    PaperKind.DISPUTE_DECISION: Trait(
+    PaperKind.DISPUTE_DECISION: PaperTraits(
         "Quyết định giải quyết ý kiến khác nhau", "dispute", "Ký sau khi Hội đồng biểu quyết.",
-        symbol="QĐ", word=True, act="dispute.decide",
+        symbol="QĐ", has_word_file=True, act="dispute.decide",
     ),
-    PaperKind.DISPUTE_NOTICE: Trait(
+    PaperKind.DISPUTE_NOTICE: PaperTraits(
         "Thông báo quyết định của Hội đồng", "dispute", "Gửi các đơn vị thành viên.",
-        symbol="TB", word=True, act="dispute.notify",
+        symbol="TB", has_word_file=True, act="dispute.notify",
     ),
-    PaperKind.BALLOT_RECORD: Trait(
+    PaperKind.BALLOT_RECORD: PaperTraits(
         "Biên bản kiểm phiếu", "level", "Số phiếu của từng tập thể.",
-        symbol="BB", word=True, meeting=True, act="award.record-ballot",
+        symbol="BB", has_word_file=True, has_meeting_details=True, act="award.record-ballot",
     ),
-    PaperKind.COUNCIL_MINUTES: Trait(
+    PaperKind.COUNCIL_MINUTES: PaperTraits(
         "Biên bản họp Hội đồng", "meeting", "Ai dự, từng việc đã biểu quyết, ai bảo lưu ý kiến.",
-        symbol="BB", word=True, meeting=True,
+        symbol="BB", has_word_file=True, has_meeting_details=True,
     ),
-    PaperKind.GRADE_DECISION: Trait(
+    PaperKind.GRADE_DECISION: PaperTraits(
         "Quyết định công nhận kết quả xếp loại", "cluster", "Kèm danh sách xếp loại.",
-        symbol="QĐ", word=True, act="grade.decide-all", also="grade.decide",
+        symbol="QĐ", has_word_file=True, act="grade.decide-all", partial_act="grade.decide",
     ),
-    PaperKind.AWARD_DECISION: Trait(
+    PaperKind.AWARD_DECISION: PaperTraits(
         "Quyết định khen thưởng", "council", "Kèm danh sách tập thể được khen thưởng.",
-        symbol="QĐ", word=True, act="award.decide-all", also="award.decide",
+        symbol="QĐ", has_word_file=True, act="award.decide-all", partial_act="award.decide",
     ),
-    PaperKind.UPWARD_PROPOSAL: Trait(
+    PaperKind.UPWARD_PROPOSAL: PaperTraits(
         "Tờ trình đề nghị cấp trên khen thưởng", "council", "Về các mức do cấp trên tặng.",
-        symbol="TTr", word=True, act="award.propose-all", also="award.propose",
+        symbol="TTr", has_word_file=True, act="award.propose-all", partial_act="award.propose",
     ),
-    PaperKind.YEAR_REPORT: Trait(
+    PaperKind.YEAR_REPORT: PaperTraits(
         "Báo cáo năm", "cluster", _TO_COMPLETE,
-        symbol="BC", word=True, act="year.report", period="YEAR",
+        symbol="BC", has_word_file=True, act="year.report", period="YEAR",
     ),
 }  # fmt: skip
-OF_PROCEEDINGS = frozenset({
+PROCEEDINGS_PAPERS = frozenset({
     PaperKind.DISPUTE_DECISION, PaperKind.BALLOT_RECORD, PaperKind.COUNCIL_MINUTES,
     PaperKind.GRADE_DECISION, PaperKind.AWARD_DECISION, PaperKind.UPWARD_PROPOSAL,
 })  # fmt: skip
 """The papers that say what the council, or the body that it works for, voted or decided."""
 PERIODIC_REPORTS = tuple(kind for kind in PaperKind if kind.trait.period)
-name_codes(PaperKind, {kind: trait.viet for kind, trait in _TRAITS.items()})
+name_codes(PaperKind, {kind: trait.viet_name for kind, trait in _TRAITS.items()})
 
 
-def kinds_about(subject: About, rules: Regulation | None = None) -> tuple[PaperKind, ...]:
+def kinds_about(subject: SubjectType, rules: Regulation | None = None) -> tuple[PaperKind, ...]:
     """Return the kinds of papers about a unit, a cluster and so on, in the order of a season.
 
     Those of proceedings are left out: there is one only after its vote or decision.
@@ -171,4 +172,8 @@ def kinds_about(subject: About, rules: Regulation | None = None) -> tuple[PaperK
     ['self-score', 'score-sheet', 'result-statement']
     """
     kinds = (kind for kind in PaperKind if rules is None or kind.exists_under(rules))
-    return tuple(k for k in kinds if k.trait.about == subject and k not in OF_PROCEEDINGS)
+    return tuple(
+        kind
+        for kind in kinds
+        if kind.trait.subject_type == subject and kind not in PROCEEDINGS_PAPERS
+    )

@@ -14,7 +14,7 @@ _KINDS = {
     "QC": "Quy chế", "HD": "Hướng dẫn", "KH": "Kế hoạch",
 }  # fmt: skip
 """Kinds of documents by the letters with which their symbols begin."""
-_OF_COMMITTEES = ("Luật Tổ chức chính quyền địa phương", "Luật Thi đua, khen thưởng")
+_COMMITTEE_LAWS = ("Luật Tổ chức chính quyền địa phương", "Luật Thi đua, khen thưởng")
 """The laws from which any people's committee has its power to award, whatever its regulation."""
 _NUMBER_ALONE = re.compile(r"\d+(?:/\d{4})?/(\S+)")
 
@@ -34,7 +34,7 @@ def legal_basis(rules: Regulation) -> list[str]:
     if rules.is_shipped:
         return [f"Căn cứ {rules.known_as};"]
     citation = _citation(paper) + (f" ({rules.status})" if paper.example else "")
-    return [f"Căn cứ {basis};" for basis in (*map(_basis, paper.legal_bases), citation)]
+    return [f"Căn cứ {basis};" for basis in (*map(_normalise_basis, paper.legal_bases), citation)]
 
 
 def committee_basis(rules: Regulation) -> list[str]:
@@ -46,7 +46,7 @@ def committee_basis(rules: Regulation) -> list[str]:
     """
     bases = legal_basis(rules)
     bases_text = " ".join(bases).lower()
-    return [*(f"Căn cứ {law};" for law in _OF_COMMITTEES if law.lower() not in bases_text), *bases]
+    return [*(f"Căn cứ {law};" for law in _COMMITTEE_LAWS if law.lower() not in bases_text), *bases]
 
 
 def with_laws_dated(paper: PrintedPaper, day: date) -> PrintedPaper:
@@ -61,10 +61,10 @@ def with_laws_dated(paper: PrintedPaper, day: date) -> PrintedPaper:
     return replace(paper, parts=tuple(parts))
 
 
-def _basis(basis: str) -> str:
+def _normalise_basis(basis: str) -> str:
     """Normalise a legal basis: drop «Căn cứ» and final punctuation, and expand a bare number.
 
-    >>> _basis("152/2025/NĐ-CP"), _basis("Căn cứ Luật Thi đua, khen thưởng;")
+    >>> _normalise_basis("152/2025/NĐ-CP"), _normalise_basis("Căn cứ Luật Thi đua, khen thưởng;")
     ('Nghị định số 152/2025/NĐ-CP', 'Luật Thi đua, khen thưởng')
     """
     text = re.sub(r"(?i)^căn cứ\s+", "", basis.strip()).rstrip(" ;.,")

@@ -14,11 +14,11 @@ from typing import Any
 
 FONTS = Path(__file__).parent / "templates" / "fonts"
 """Liberation Serif, as wide as Times New Roman; its licence is beside it."""
-MISSING = "□"
-KEPT = frozenset({"\n", "\u00a0"})
+MISSING_GLYPH = "□"
+PRESERVED_WHITESPACE = frozenset({"\n", "\u00a0"})
 """Whitespace that is preserved: line breaks and no-break spaces."""
 _WINDOWS_UNICODE = (3, 1)
-_SEGMENTS = 4
+_SEGMENTED_FORMAT = 4
 """The «cmap» subtable format that maps Unicode's Basic Multilingual Plane in segments."""
 
 
@@ -45,18 +45,18 @@ def printable(text: str) -> str:
 
 
 def _printable(letter: str) -> str:
-    if ord(letter) in letters() and letter.isprintable():
+    if ord(letter) in printable_code_points() and letter.isprintable():
         return letter
-    if letter in KEPT:
+    if letter in PRESERVED_WHITESPACE:
         return letter
     if letter.isspace():
         return " "
     unseen = unicodedata.category(letter) in {"Cf", "Mn"}  # marks, and signs for the order of text
-    return "" if unseen else MISSING
+    return "" if unseen else MISSING_GLYPH
 
 
 @cache
-def letters() -> frozenset[int]:
+def printable_code_points() -> frozenset[int]:
     """Return the code points for which every style of the font has a glyph."""
     return frozenset.intersection(*(_letters_in(file) for file in sorted(FONTS.glob("*.ttf"))))
 
@@ -76,9 +76,8 @@ def _letters_in(file: Path) -> frozenset[int]:
     for index in range(maps):
         *platform, offset = struct.unpack_from(">HHI", font, cmap + 4 + 8 * index)
         start = cmap + offset
-        if tuple(platform) == _WINDOWS_UNICODE and struct.unpack_from(">H", font, start)[0] == (
-            _SEGMENTS
-        ):
+        is_unicode = tuple(platform) == _WINDOWS_UNICODE
+        if is_unicode and struct.unpack_from(">H", font, start)[0] == _SEGMENTED_FORMAT:
             return frozenset(_in_segments(font, start))
     raise ValueError(f"{file.name} has no table of Unicode letters")
 
@@ -97,13 +96,14 @@ def _in_segments(font: bytes, table_start: int) -> list[int]:
         zip(starts, ends, deltas, offsets, strict=True)
     ):
         for code in range(start, min(end, 0xFFFE) + 1):
-            shape = code
+            # The glyph id is `delta` plus the code point or a glyph array entry; 0 means no glyph.
+            glyph_id = code
             if offset:
-                (shape,) = struct.unpack_from(
+                (glyph_id,) = struct.unpack_from(
                     ">H", font, offsets_at + 2 * index + offset + 2 * (code - start)
                 )
-                if not shape:
+                if not glyph_id:
                     continue
-            if (shape + delta) & 0xFFFF:
+            if (glyph_id + delta) & 0xFFFF:
                 code_points.append(code)
     return code_points

@@ -13,11 +13,13 @@ from ledger.kernel.values import PastDay, Text, Value
 
 BLANK = "……"
 """Stands where something is still to be written by hand."""
-_LINES = 12
+_MAX_LINES = 12
 _QUOTES = {ord("«"): "“", ord("»"): "”"}
 """Pages and the sentences of events quote with « », official papers with “ ”."""
 
 
+# `over` is the parent organisation, `symbol` the office's abbreviation in reference numbers,
+# `signs_as` the signer's titles, and `maker` the person who prepares tables.
 class OfficeSettings(Value):
     """How the papers of an office begin and end; what is left out comes from the ledger."""
 
@@ -52,7 +54,7 @@ class OfficeSettings(Value):
             "Như trên văn bản, kể cả TM., KT., TL., Q.",
             ["TM. Cụm thi đua số 6", "Cụm trưởng"],
         ),
-        Field(max_length=_LINES),
+        Field(max_length=_MAX_LINES),
     ] = ()
     signer: Annotated[
         Text | None, Called("Họ tên người ký", "Chỉ ghi họ và tên.", "Nguyễn Văn Mẫu")
@@ -64,7 +66,7 @@ class OfficeSettings(Value):
     receivers: Annotated[
         tuple[Text, ...],
         Called("Nơi nhận", "Ngoài nơi được kính gửi.", ["Các đơn vị thành viên", "Lưu: VT, TĐKT"]),
-        Field(max_length=_LINES),
+        Field(max_length=_MAX_LINES),
     ] = ()
 
 
@@ -97,10 +99,10 @@ class Particulars(Value):
 
 @dataclass(frozen=True)
 class Letterhead:
-    """What frames one document: its office's settings, typed details, and provenance footer."""
+    """What frames one document: office settings, typed details and provenance footer (`proof`)."""
 
     office: OfficeSettings
-    typed: Particulars
+    particulars: Particulars
     kind: str
     """The letters for the kind of paper in its number; empty: it has none."""
     proof: str
@@ -120,7 +122,7 @@ class Letterhead:
     @property
     def number(self) -> str:
         """Return number and symbol; the number is open until the clerk gives one."""
-        return f"{self.typed.number or BLANK}/{self.symbol}"
+        return f"{self.particulars.number or BLANK}/{self.symbol}"
 
     def paper(
         self,
@@ -141,10 +143,12 @@ class Letterhead:
         """
         paper = PrintedPaper(
             layout=layout,
-            over=self.office.over or "" if over is None else over,
+            over=(self.office.over or "") if over is None else over,
             issuer=self.issuer.replace("Khen thưởng", "Khen\u00a0thưởng"),
             number=f"Số: {self.number}" if self.kind else "",
-            place=f"{self.office.place or BLANK}, {day_in_words(self.typed)}" if dated else "",
+            place=f"{self.office.place or BLANK}, {day_in_words(self.particulars)}"
+            if dated
+            else "",
             title=title,
             about=about,
             under=under,

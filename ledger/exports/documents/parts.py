@@ -120,7 +120,7 @@ class Signatures:
 class Closing:
     """The end of a letter: its last paragraph, who receives it, and who signs.
 
-    No page has a signature alone: see `signed_ends`.
+    No page has a signature alone: see `signature_ranges`.
     """
 
     last: str
@@ -175,20 +175,23 @@ class PrintedPaper:
     to: tuple[str, ...] = ()
 
 
-def signed_ends(parts: Sequence[Part]) -> list[tuple[int, int]]:
+def signature_ranges(parts: Sequence[Part]) -> list[tuple[int, int]]:
     """Return for each signature the first and last index of the parts to keep on its page.
 
     A signature must not stand alone, so the range includes a few lines of preceding text. If it
     begins with a table, only that table's last rows need to stay with the signature.
 
-    >>> signed_ends([Paragraph("…" * 400), Heading("2."), Paragraph("Không có."), Signatures(())])
+    >>> signature_ranges(
+    ...     [Paragraph("…" * 400), Heading("2."), Paragraph("Không có."), Signatures(())]
+    ... )
     [(0, 3)]
     """
     ends = []
     for last, end in enumerate(parts):
         if not isinstance(end, Closing | Signatures):
             continue
-        first, letters = last, len(end.last) if isinstance(end, Closing) else 0
+        first = last
+        letters = len(end.last) if isinstance(end, Closing) else 0
         while first and letters < _WITH_A_SIGNATURE:
             match part := parts[first - 1]:
                 case Paragraph() | Heading() | Centred() if len(part.text) < _FITS_A_PAGE:
@@ -204,6 +207,6 @@ def signed_ends(parts: Sequence[Part]) -> list[tuple[int, int]]:
     return ends
 
 
-def head(*names: str) -> tuple[PrintedRow, ...]:
+def header_row(*names: str) -> tuple[PrintedRow, ...]:
     """Return the head of a table with one row."""
     return (PrintedRow(tuple(Cell(name, "center", bold=True) for name in names)),)

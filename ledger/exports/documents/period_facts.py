@@ -18,14 +18,15 @@ from ledger.aggregates.year import (
     ModelSpread,
     Period,
 )
-from ledger.exports.documents.scores import ClusterNames, places
+from ledger.exports.documents.scores import ClusterNames, cluster_names
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.events import Event
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
-from ledger.questions.awarding.award_register import AwardTold, award_register
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_views import AwardTold
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands
@@ -34,7 +35,7 @@ from ledger.questions.scoring.standings import Standings, standings
 from ledger.questions.working_year.calendar import DutyTold, calendar
 from ledger.questions.working_year.year import MeetingTold, YearTold, year
 
-_OF_THE_CLUSTER = frozenset({Role.HEAD, Role.DEPUTY, Role.MEMBER})
+_CLUSTER_ROLES = frozenset({Role.HEAD, Role.DEPUTY, Role.MEMBER})
 _NOT_COUNTED = frozenset(
     {"DUPLICATE", "WITHDRAWN_UNAPPLIED", "WITHDRAWN_ANSWERED", "WITHDRAWN_UNANSWERED"}
 )
@@ -42,11 +43,11 @@ _NOT_COUNTED = frozenset(
 
 @dataclass(frozen=True)
 class PeriodFacts:
-    """A cluster's work in the period from `first` to `last`, counted up to the day `until`."""
+    """A cluster's work in the period from `first_day` to `last_day`, counted up to `until`."""
 
     season_name: str
-    first: date
-    last: date
+    first_day: date
+    last_day: date
     until: date
     standings: Standings
     work: tuple[Event, ...]
@@ -78,12 +79,12 @@ class PeriodFacts:
 
 @dataclass(frozen=True)
 class ReportFacts:
-    """All that a periodic report says; `before` is the same period of the previous season."""
+    """All that a periodic report says; `previous` is the same period of the previous season."""
 
     period: Period
-    known: ClusterNames
-    now: PeriodFacts
-    before: PeriodFacts | None
+    names: ClusterNames
+    current: PeriodFacts
+    previous: PeriodFacts | None
     duties: tuple[DutyTold, ...]
     awards: tuple[AwardTold, ...]
 
@@ -128,20 +129,20 @@ def report_facts(
     cut = Cut(as_of, on)
     if reason := why_no_report(ledger, code, period, on, Cut(as_of)):
         raise Unknown(reason)
-    now = _period(ledger, season, cluster, period, cut)
+    now = _period_facts(ledger, season, cluster, period, cut)
     seasons = ledger.states(Season, until=Cut(as_of))
     previous = season_before(seasons, code)
     before = None
     if previous:
         with suppress(Unknown):  # the ledger or the cluster began after that period
-            before = _period(ledger, seasons[previous], cluster, period, cut)
+            before = _period_facts(ledger, seasons[previous], cluster, period, cut)
     duties: tuple[DutyTold, ...] = ()
     if now.standings.rows:
         duties = calendar(ledger, code, cluster, as_of=as_of, valid_on=now.until).duties
     awards = award_register(ledger, code, as_of=as_of, valid_on=now.until).awards
     return ReportFacts(
         period,
-        places(ledger, code, cluster, as_of=as_of, valid_on=now.until),
+        cluster_names(ledger, code, cluster, as_of=as_of, valid_on=now.until),
         now,
         before if before and before.standings.rows else None,
         tuple(duty for duty in duties if _is_reported(duty, period)),
@@ -149,10 +150,13 @@ def report_facts(
     )
 
 
-def _period(ledger: Ledger, season: Season, cluster: str, period: Period, cut: Cut) -> PeriodFacts:
-    """Return the facts of a period. The year's scores and awards count also after its last day."""
-    code, on = season.code(1), cut.valid_on or date.max
-    first, last = season.within(date.min), season.within(date.max)
+def _period_facts(
+    ledger: Ledger, season: Season, cluster: str, period: Period, cut: Cut
+) -> PeriodFacts:
+    """Return a period's facts up to `cut`; only a half-year also stops at its own last day."""
+    code = season.code(1)
+    on = cut.valid_on or date.max
+    first, last = season.clamp_date(date.min), season.clamp_date(date.max)  # the whole season
     until = on
     if period == "HALF_YEAR":
         last = min(last, six_months_end(first))
@@ -190,7 +194,7 @@ def _work(ledger: Ledger, cluster_year: YearTold, until: date) -> Iterator[Event
     """Yield the documents, models and activities up to a day that still count."""
     entries = (*cluster_year.documents, *cluster_year.models, *cluster_year.activities)
     counting = [entry.position for entry in entries if not (entry.voided_by or entry.replaced_by)]
-    for recorded in sorted(ledger.journal.chosen(counting), key=lambda r: r.order):
+    for recorded in sorted(ledger.journal.events_at(counting), key=lambda r: r.order):
         facts = recorded.facts
         if (facts.held_on if isinstance(facts, ActivityHeld) else recorded.on) <= until:
             yield facts
@@ -198,4 +202,4 @@ def _work(ledger: Ledger, cluster_year: YearTold, until: date) -> Iterator[Event
 
 def _is_reported(duty: DutyTold, period: Period) -> bool:
     """Return whether a duty is of the cluster or its units, and is not this very report."""
-    return duty.owed_by.role in _OF_THE_CLUSTER and duty.duty != f"REPORT_{period}"
+    return duty.owed_by.role in _CLUSTER_ROLES and duty.duty != f"REPORT_{period}"

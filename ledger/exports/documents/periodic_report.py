@@ -23,15 +23,15 @@ from ledger.exports.documents.parts import (
     PrintedPaper,
     PrintedRow,
     PrintedTable,
-    head,
+    header_row,
 )
 from ledger.exports.documents.period_facts import PeriodFacts, ReportFacts
 from ledger.exports.documents.scores import ClusterNames
 from ledger.kernel.actors import Role
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import fold_marks, viet, viet_day, viet_whole
-from ledger.questions.plain_words import for_officials, sentence
-from ledger.questions.scoring.season_overview import is_past
+from ledger.kernel.values import fold_accents, upper_first, viet, viet_day, viet_whole
+from ledger.questions.plain_words import reword_for_officials, sentence
+from ledger.questions.scoring.season_overview import has_completed_layer
 from ledger.questions.scoring.standings import Standing
 from ledger.questions.working_year.calendar import DutyTold
 from ledger.rulebook.steps import layer_names
@@ -41,11 +41,14 @@ _CENT = Decimal("0.01")
 _LATE = frozenset({"LATE", "SPECIAL"})
 
 Section = Callable[[ReportFacts], Iterator[Part]]
+_ScoreColumn = tuple[tuple[float | None, Align], Callable[[Standing], str]]
+"""A column's (width in mm, alignment), and the function that gives a row's text in it."""
 
 
 def periodic_report(facts: ReportFacts, letter: Letterhead) -> PrintedPaper:
     """Return the report (A.II.2.1.a), without the sections that have no content."""
-    names, now, half = facts.known, facts.now, facts.period == "HALF_YEAR"
+    names, now = facts.names, facts.current
+    half = facts.period == "HALF_YEAR"
     period = f"6 tháng đầu {letter.year}" if half else letter.year
     coming = f"6 tháng cuối {letter.year}" if half else "năm tiếp theo"
     sections: list[tuple[str, Section]] = [
@@ -59,21 +62,21 @@ def periodic_report(facts: ReportFacts, letter: Letterhead) -> PrintedPaper:
         ("So với cùng kỳ năm trước" if half else "So với năm trước", _comparison),
     ]
     filled_sections = [(title, parts) for title, build in sections if (parts := [*build(facts)])]
-    clause = names.rules.cite(clause_about("year.report"))
-    citation = names.rules.cited(clause)
-    section = "mục " if citation == clause and names.rules.is_shipped else ""
-    preamble = f"Thực hiện {section}{citation} của văn bản nêu trên, " if clause else ""
-    through = names.standing_body if names.rules.scoring.review else ""
+    # Clusters have a head only if they review scores. Then they report through the secretariat.
+    secretariat = names.standing_body if names.rules.scoring.review else ""
+    reporter = names.cluster if secretariat else letter.issuer
+    of_cluster = "" if secretariat else f" của {names.cluster}"
+    preamble = _pursuant_to_clause(names)
     return letter.paper(
         title="Báo cáo",
         about=f"Kết quả thi đua {period}, phương hướng {coming}",
-        to=(f"{names.council} (qua {through})" if through else names.council,),
+        to=(f"{names.council} (qua {secretariat})" if secretariat else names.council,),
         parts=(
             *(Paragraph(ground, italic=True) for ground in legal_basis(names.rules)),
             Paragraph(
-                f"{preamble}{names.cluster if through else letter.issuer} báo cáo kết quả thi đua "
-                f"{period}{'' if through else f' của {names.cluster}'} (từ ngày "
-                f"{viet_day(now.first)} đến ngày {viet_day(now.last)}; số liệu theo sổ thi đua, "
+                f"{preamble}{reporter} báo cáo kết quả thi đua {period}{of_cluster} (từ ngày "
+                f"{viet_day(now.first_day)} đến ngày {viet_day(now.last_day)}; "
+                f"số liệu theo sổ thi đua, "
                 f"tính đến ngày {viet_day(now.until)}) như sau:"
             ),
             Heading("I. ĐẶC ĐIỂM, TÌNH HÌNH"),
@@ -102,12 +105,21 @@ def periodic_report(facts: ReportFacts, letter: Letterhead) -> PrintedPaper:
     )
 
 
+def _pursuant_to_clause(names: ClusterNames) -> str:
+    """Return the opening "Pursuant to <clause>, "; empty if no clause asks for reports."""
+    clause = names.rules.cite(clause_about("year.report"))
+    citation = names.rules.citation(clause)
+    is_bare_id = citation == clause and names.rules.is_shipped  # only in a built-in regulation
+    section_word = "mục " if is_bare_id else ""
+    return f"Thực hiện {section_word}{citation} của văn bản nêu trên, " if clause else ""
+
+
 def _placeholder(topic: str) -> Paragraph:
     return Paragraph(f"{topic} {BLANK}]", lead="[Cần viết thêm:", italic=True)
 
 
 def _members(facts: ReportFacts) -> Iterator[Part]:
-    names, rows = facts.known, facts.now.standings.rows
+    names, rows = facts.names, facts.current.standings.rows
     present = _sorted_names(names, (row.unit for row in rows if row.left_on is None))
     if present:
         yield Paragraph(f"{names.cluster} có {len(present):02d} đơn vị: {'; '.join(present)}.")
@@ -124,7 +136,7 @@ def _members(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _registrations(facts: ReportFacts) -> Iterator[Part]:
-    names, now = facts.known, facts.now
+    names, now = facts.names, facts.current
     for adoption in now.documents:
         action = (
             f"{len(adoption.signers):02d} đơn vị ký" if adoption.kind == "PLEDGE" else "thông qua"
@@ -151,7 +163,7 @@ def _registrations(facts: ReportFacts) -> Iterator[Part]:
                 for model in now.models
             ),
         )
-        yield from _not_sent(facts)
+        yield from _unsent_registrations(facts)
     for model_event in now.shared_models:
         description = (
             f"mô hình, cách làm «{model_event.title}» của {_name(names, model_event.unit)}"
@@ -162,12 +174,12 @@ def _registrations(facts: ReportFacts) -> Iterator[Part]:
             yield Paragraph(f"Đã giới thiệu {description}.")
 
 
-def _not_sent(facts: ReportFacts) -> Iterator[Part]:
-    """Yield which units have not sent their registration to the council or the cluster's head.
+def _unsent_registrations(facts: ReportFacts) -> Iterator[Part]:
+    """Yield which units registered a model, but not with the council or the cluster's head.
 
     Only the regulations that come with the program require both.
     """
-    names, models = facts.known, facts.now.models
+    names, models = facts.names, facts.current.models
     if not names.rules.is_shipped:
         return
     for addressee, name in (("COUNCIL", names.council), ("HEAD", names.titles[Role.HEAD])):
@@ -177,7 +189,7 @@ def _not_sent(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _meetings(facts: ReportFacts) -> Iterator[Part]:
-    now = facts.now
+    now = facts.current
     rows = [
         (
             meeting.held_on or date.max,
@@ -200,24 +212,29 @@ def _meetings(facts: ReportFacts) -> Iterator[Part]:
     yield Paragraph(f"Đã tổ chức {count_text}:")
     yield _table(
         {"Nội dung": (None, "left"), "Ngày": (26, "center"), "Số đơn vị dự": (30, "center")},
-        [(_capital(title), viet_day(day), attendance) for day, title, attendance in sorted(rows)],
+        [
+            (upper_first(title), viet_day(day), attendance)
+            for day, title, attendance in sorted(rows)
+        ],
     )
 
 
 def _duties(facts: ReportFacts) -> Iterator[Part]:
-    """Yield the duties that were due, or that somebody has met."""
+    """Yield a table of the duties that were due or met; for the year, also those still open."""
     groups: dict[tuple[str, date | None], list[DutyTold]] = {}
     for duty in facts.duties:
         groups.setdefault((duty.name, duty.due), []).append(duty)
-    waiting = {"NOT_YET_DUE", "BEFORE_LEDGER", *(["OPEN"] if facts.period == "HALF_YEAR" else [])}
-    groups = {key: group for key, group in groups.items() if {d.state for d in group} - waiting}
-    if groups:
+    unreported_states = {"NOT_YET_DUE", "BEFORE_LEDGER"}
+    if facts.period == "HALF_YEAR":
+        unreported_states.add("OPEN")
+    rows = [
+        (name, viet_day(due) if due else _NO_FIGURE, _duty_outcome(duties, facts.names))
+        for (name, due), duties in groups.items()
+        if any(duty.state not in unreported_states for duty in duties)
+    ]
+    if rows:
         yield _table(
-            {"Nhiệm vụ": (None, "left"), "Thời hạn": (26, "center"), "Kết quả": (62, "left")},
-            [
-                (name, viet_day(due) if due else _NO_FIGURE, _duty_outcome(duties, facts.known))
-                for (name, due), duties in groups.items()
-            ],
+            {"Nhiệm vụ": (None, "left"), "Thời hạn": (26, "center"), "Kết quả": (62, "left")}, rows
         )
 
 
@@ -245,7 +262,7 @@ def _duty_outcome(duties: Sequence[DutyTold], names: ClusterNames) -> str:
 
 
 def _reprimands(facts: ReportFacts) -> Iterator[Part]:
-    papers = facts.now.reprimands
+    papers = facts.current.reprimands
     if not papers:
         yield Paragraph("Sổ không ghi văn bản phê bình, nhắc nhở nào trong kỳ.")
         return
@@ -258,26 +275,51 @@ def _reprimands(facts: ReportFacts) -> Iterator[Part]:
     yield _table(
         {"Đơn vị": (None, "left"), "Phê bình": (26, "center"), "Nhắc nhở": (26, "center")},
         sorted(
-            (_name(facts.known, unit), str(counts[unit, "PHE_BINH"]), str(counts[unit, "NHAC_NHO"]))
+            (_name(facts.names, unit), str(counts[unit, "PHE_BINH"]), str(counts[unit, "NHAC_NHO"]))
             for unit in units
         ),
     )
 
 
 def _scores(facts: ReportFacts) -> Iterator[Part]:
-    names, standings = facts.known, facts.now.standings
+    """Yield the ranking of the present members. A row's `figure` is its total, if it has one."""
+    standings = facts.current.standings
     rows = [row for row in standings.rows if row.left_on is None]
     scored_rows = [row for row in rows if row.figure is not None]
     if not scored_rows:
         if facts.period == "YEAR":
             yield Paragraph("Chưa có đơn vị nào được chấm điểm.")
         return
+    scales = _scales(scored_rows)
+    columns = _score_columns(facts, rows, scales)
+    scale = f", theo thang {viet_whole(min(scales))} điểm" if len(scales) == 1 else ""
+    yield Paragraph(f"Có {len(scored_rows)}/{len(rows)} đơn vị đã có điểm{scale}:")
+    yield _table(
+        {heading: shape for heading, (shape, _) in columns.items()},
+        [tuple(cell_text(row) for _, cell_text in columns.values()) for row in rows],
+    )
+    unverified_units = (row.unit for row in scored_rows if not has_completed_layer(row, "COUNCIL"))
+    if provisional := _sorted_names(facts.names, unverified_units):
+        is_everyone = len(provisional) == len(scored_rows)
+        unit_names = "các đơn vị" if is_everyone else "; ".join(provisional)
+        if any(row.granted for row in rows):  # awards were granted: "no verification is recorded"
+            yield Paragraph(f"Chưa ghi nhận việc thẩm định điểm của {unit_names}.")
+        else:  # "the points are provisional, so ranks may change"
+            yield Paragraph(f"Điểm của {unit_names} còn là tạm tính, nên thứ hạng có thể thay đổi.")
+    if standings.compared:  # a note that the units are ranked by percentage
+        yield Paragraph(sentence(standings.compared))
+
+
+def _score_columns(
+    facts: ReportFacts, rows: Sequence[Standing], scales: set[Decimal]
+) -> dict[str, _ScoreColumn]:
+    """Return unit, points, scoring stage and rank; also grade and last season, if there are any."""
+    names = facts.names
     layers = layer_names(names.rules.scoring)
-    before = {row.unit: row for row in facts.before.standings.rows} if facts.before else {}
-    columns: dict[str, tuple[tuple[float | None, Align], Callable[[Standing], str]]] = {
+    columns: dict[str, _ScoreColumn] = {
         "Đơn vị": ((None, "left"), lambda row: _name(names, row.unit)),
-        "Điểm": ((24, "right"), lambda row: _points(row, _scales(scored_rows))),
-        "Bước chấm": ((32, "center"), lambda row: _capital(layers.get(row.layer or "", ""))),
+        "Điểm": ((24, "right"), lambda row: _points(row, scales)),
+        "Bước chấm": ((32, "center"), lambda row: upper_first(layers.get(row.layer or "", ""))),
         "Xếp thứ": ((13, "center"), lambda row: str(row.rank or _NO_FIGURE)),
     }
     if any(row.grade and row.grade.grade for row in rows):
@@ -286,31 +328,16 @@ def _scores(facts: ReportFacts) -> Iterator[Part]:
             (26, "center"),
             lambda row: grades.get(row.grade.grade or "", "") if row.grade else "",
         )
-    earlier = [row for row in before.values() if row.figure is not None]
-    if facts.before and earlier:
-        columns[facts.before.season_name] = (
+    if not facts.previous:
+        return columns
+    previous_rows = {row.unit: row for row in facts.previous.standings.rows}
+    if previously_scored := [row for row in previous_rows.values() if row.figure is not None]:
+        all_scales = scales | _scales(previously_scored)
+        columns[facts.previous.season_name] = (
             (24, "right"),
-            lambda row: _points(before.get(row.unit), _scales([*scored_rows, *earlier]), rank=True),
+            lambda row: _points(previous_rows.get(row.unit), all_scales, rank=True),
         )
-    scales = _scales(scored_rows)
-    scale = f", theo thang {viet_whole(min(scales))} điểm" if len(scales) == 1 else ""
-    yield Paragraph(f"Có {len(scored_rows)}/{len(rows)} đơn vị đã có điểm{scale}:")
-    yield _table(
-        {name: shape for name, (shape, _) in columns.items()},
-        [tuple(cell(row) for _, cell in columns.values()) for row in rows],
-    )
-    if provisional := _sorted_names(
-        names, (row.unit for row in scored_rows if not is_past(row, "COUNCIL"))
-    ):
-        unit_names = (
-            "các đơn vị" if len(provisional) == len(scored_rows) else "; ".join(provisional)
-        )
-        if any(row.granted for row in rows):
-            yield Paragraph(f"Chưa ghi nhận việc thẩm định điểm của {unit_names}.")
-        else:
-            yield Paragraph(f"Điểm của {unit_names} còn là tạm tính, nên thứ hạng có thể thay đổi.")
-    if standings.compared:
-        yield Paragraph(sentence(standings.compared))
+    return columns
 
 
 def _scales(rows: Iterable[Standing]) -> set[Decimal]:
@@ -326,7 +353,7 @@ def _points(row: Standing | None, scales: set[Decimal], *, rank: bool = False) -
 
 
 def _disputes(facts: ReportFacts) -> Iterator[Part]:
-    rows = facts.now.disputes
+    rows = facts.current.disputes
     if not rows:
         if facts.period == "YEAR":
             yield Paragraph("Sổ không ghi ý kiến khác nhau nào trong kỳ.")
@@ -338,11 +365,11 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
         {"Nội dung": (None, "left"), "Ngày nêu": (26, "center"), "Kết quả": (46, "left")},
         [
             (
-                sentence(for_officials(row.says, facts.known.names)),
+                sentence(reword_for_officials(row.says, facts.names.names)),
                 viet_day(row.raised_on),
                 sentence(
                     (row.outcome_says or row.settlement or row.stage_name)
-                    + facts.known.within(row.but_declined)
+                    + facts.names.within(row.declined_suffix)
                 ),
             )
             for row in sorted(rows, key=lambda row: row.raised_on)
@@ -351,7 +378,7 @@ def _disputes(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _awards(facts: ReportFacts) -> Iterator[Part]:
-    names, rules = facts.known, facts.known.rules
+    names, rules = facts.names, facts.names.rules
     if not facts.awards:
         if facts.period == "YEAR" and rules.awards:
             yield Paragraph("Sổ chưa ghi đơn vị nào được đề nghị khen thưởng.")
@@ -364,7 +391,7 @@ def _awards(facts: ReportFacts) -> Iterator[Part]:
             (
                 _name(names, award.unit),
                 award_names.get(award.level, award.level_name),
-                _capital(award.status_says),
+                upper_first(award.status_says),
             )
             for award in sorted(facts.awards, key=lambda award: order.index(award.level))
         ],
@@ -372,13 +399,13 @@ def _awards(facts: ReportFacts) -> Iterator[Part]:
 
 
 def _comparison(facts: ReportFacts) -> Iterator[Part]:
-    if facts.before is None:
+    if facts.previous is None:
         return
-    now, before = _figures(facts.now), _figures(facts.before)
+    now, before = _figures(facts.current), _figures(facts.previous)
     yield _table(
         {
             "Số liệu theo sổ": (None, "left"),
-            facts.before.season_name: (38, "right"),
+            facts.previous.season_name: (38, "right"),
             "Kỳ này": (38, "right"),
         },
         [
@@ -411,11 +438,11 @@ def _figures(facts: PeriodFacts) -> dict[str, str]:
 def _table(
     columns: Mapping[str, tuple[float | None, Align]], rows: Iterable[Sequence[str]]
 ) -> PrintedTable:
-    """Return a table with numbered rows; each column has its heading, width and alignment."""
+    """Return a table with numbered rows; `columns` maps a heading to (width in mm, alignment)."""
     alignments = [align for _, align in columns.values()]
     return PrintedTable(
         widths=(12, *(width for width, _ in columns.values())),
-        head=head("STT", *columns),
+        head=header_row("STT", *columns),
         rows=tuple(
             PrintedRow((Cell(str(number), "center"), *map(Cell, row, alignments, strict=False)))
             for number, row in enumerate(rows, start=1)
@@ -428,8 +455,4 @@ def _name(names: ClusterNames, unit: str) -> str:
 
 
 def _sorted_names(names: ClusterNames, units: Iterable[str]) -> list[str]:
-    return sorted((_name(names, unit) for unit in units), key=fold_marks)
-
-
-def _capital(text: str) -> str:
-    return text[:1].upper() + text[1:]
+    return sorted((_name(names, unit) for unit in units), key=fold_accents)

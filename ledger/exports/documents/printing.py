@@ -1,4 +1,4 @@
-"""Print papers as PDF/A, with the fonts that are shipped, so that they look alike everywhere."""
+"""Print documents ("papers") as PDF/A, with bundled fonts, so they look alike everywhere."""
 
 import json
 from collections.abc import Mapping
@@ -12,7 +12,7 @@ from typing import Any
 import typst
 
 from ledger.exports.documents.lettering import FONTS, printable
-from ledger.exports.documents.parts import PrintedPaper, signed_ends
+from ledger.exports.documents.parts import PrintedPaper, signature_ranges
 
 PDF = "application/pdf"
 _TEMPLATE = Path(__file__).parent / "templates" / "paper.typ"
@@ -25,7 +25,7 @@ def render_pdf(paper: PrintedPaper, recorded_at: datetime) -> bytes:
     `recorded_at` is when the last event that the paper counts was recorded; it becomes the file's
     creation time.
     """
-    inputs = {**asdict(paper), "signed_ends": signed_ends(paper.parts)}
+    inputs = {**asdict(paper), "signed_ends": signature_ranges(paper.parts)}
     data = json.dumps(_printable(inputs), ensure_ascii=False)
     with _printing:  # the compiler keeps what it has read, for one paper at a time
         pdf = _compiler().compile(

@@ -16,9 +16,9 @@ from ledger.exports.documents.parts import (
     PrintedRow,
     PrintedTable,
     Signatures,
-    head,
+    header_row,
 )
-from ledger.exports.documents.scores import papers
+from ledger.exports.documents.scores import document_names
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.awarding.result_sentences import result_sentences
@@ -26,7 +26,7 @@ from ledger.questions.awarding.unit_result import UnitResult
 from ledger.questions.inspecting.attribution import attribution
 from ledger.questions.organising.clauses import event_clause
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.plain_words import for_officials, sentence, with_titles
+from ledger.questions.plain_words import adapt_leader_titles, reword_for_officials, sentence
 
 
 def result_statement(
@@ -55,28 +55,34 @@ def steps_table(
     Without `with_rivals`, a rival's event appears only if it was decisive, and without details.
     """
     rows = []
-    for step in (step for step in result.steps if with_rivals or step.decisive or not step.rival):
+    for step in result.steps:
+        is_private = step.rival and not with_rivals
+        if is_private and not step.decisive:
+            continue
         event, units = step.event, [result.unit]
         says = f"{step.rival}: {step.says}" if step.rival else step.says
-        says = sentence(for_officials(says, names, event.on, context_codes=units))
+        says = sentence(reword_for_officials(says, names, event.on, context_codes=units))
         reason = event.reason if step.total is not None or Award.owns(event.stream) else None
-        author = with_titles(ledger, event.author.role_name, units, event.on)
+        author = adapt_leader_titles(ledger, event.author.role_name, units, event.on)
         author += str(attribution(event, names.get(event.on_behalf_of or "")))
-        documents = papers([paper for paper in event.documents if paper.printed not in step.says])
+        documents = document_names(
+            [paper for paper in event.documents if paper.printed not in step.says]
+        )
         late = f"ghi sổ ngày {viet_day(step.entered_on)}" if step.entered_on else ""
         source = filter(None, (author, documents, event_clause(ledger, event), late))
         text = f"{says}{f' Lý do: «{reason}».' if reason else ''}"
+        # Postings are the step's point changes; those that the ledger derived have no author.
         if all(row.author for row in step.postings):
             text += f" {sentence('; '.join(source))}"
-        if step.rival and not with_rivals:
+        if is_private:
             subject = "Điểm" if Scorecard.owns(event.stream) else "Kết quả xét"
             text = f"{subject} của {step.rival} thay đổi"
-            text = sentence(for_officials(text, names, event.on))
+            text = sentence(reword_for_officials(text, names, event.on))
         if step.claim:
             text += f" {sentence(step.claim.says)}"
         total = "" if step.total is None else viet(step.total)
         cells = Cell(viet_day(event.on)), Cell(text, bold=step.decisive), Cell(total, "right")
         rows.append(PrintedRow(cells))
     if rows:
-        columns = head("Ngày", "Các bước chính dẫn đến kết quả", "Tổng điểm")
+        columns = header_row("Ngày", "Các bước chính dẫn đến kết quả", "Tổng điểm")
         yield PrintedTable((23, None, 18), columns, tuple(rows), size=11)

@@ -16,25 +16,29 @@ from ledger.exports.documents.parts import (
     PrintedTable,
     Signature,
     Signatures,
-    head,
+    header_row,
 )
 from ledger.exports.documents.scores import (
     ClusterNames,
-    changes,
+    change_notes,
+    changing_steps,
+    document_names,
+    heading_sums,
     layers_reached,
-    most,
-    papers,
-    reasons,
-    remainders,
-    sums,
+    max_points_text,
+    remainder_notes,
 )
 from ledger.kernel.actors import Role
 from ledger.kernel.values import viet, viet_whole
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.organising.directory import short_name
-from ledger.questions.scoring.explanation import Explanation, LineExplained, named_for_most
+from ledger.questions.scoring.explanation import (
+    Explanation,
+    LineExplained,
+    commonly_cited_documents,
+)
 from ledger.rulebook.steps import layers_under, with_last_layer
-from ledger.rulebook.total_line import before_name
+from ledger.rulebook.total_line import code_prefix
 
 LAYERS: Mapping[str, str] = {
     "SELF": "Tự chấm", "REVIEW": "{} chấm", "AGREED": "Thống nhất", "COUNCIL": "Hội đồng",
@@ -44,23 +48,23 @@ LAYERS: Mapping[str, str] = {
 
 def self_score(card: Explanation, names: ClusterNames, letter: Letterhead) -> PrintedPaper:
     """Return the sheet on which a unit signs for its self-assessed points (B.II.1)."""
-    common = named_for_most(card.lines)
+    common = commonly_cited_documents(card.lines)
     rows = []
     for line in (line for line in card.lines if not line.rest_of):
         if line.heading:
-            rows.append(_heading(card, line, ("SELF",), also=1))
+            rows.append(_heading_row(card, line, ("SELF",), also=1))
             continue
         documents = [document for document in line.papers if document not in common]
-        grounds = "; ".join(filter(None, (papers(documents), line.note)))
+        grounds = "; ".join(filter(None, (document_names(documents), line.note)))
         figure = Cell(viet(line.own), "right")
         rows.append(PrintedRow((*_criterion_cells(line), figure, Cell(grounds))))
     table = PrintedTable(
         widths=(12, None, 15, 18, 56),
-        head=head("Mục", "Tiêu chí", "Điểm tối đa", "Điểm tự chấm", "Tài liệu, ghi chú"),
-        rows=(*rows, *_totals(card, ("SELF",), also=1)),
+        head=header_row("Mục", "Tiêu chí", "Điểm tối đa", "Điểm tự chấm", "Tài liệu, ghi chú"),
+        rows=(*rows, *_total_rows(card, ("SELF",), also=1)),
         size=11,
     )
-    notes = (f"Tài liệu chung: {papers(common)}.",) if common else ()
+    notes = (f"Tài liệu chung: {document_names(common)}.",) if common else ()
     return _sheet("Phiếu tự chấm điểm thi đua", card, names, letter, table, notes)
 
 
@@ -71,11 +75,13 @@ def score_sheet(card: Explanation, names: ClusterNames, letter: Letterhead) -> P
     rows = []
     for line in card.lines:
         if line.heading:
-            rows.append(_heading(card, line, layers))
+            rows.append(_heading_row(card, line, layers))
             continue
         figures = [getattr(line, LAYER_FIELDS[layer]) for layer in layers]
         cells = (*_criterion_cells(line), *in_bold_where_changed(figures))
-        rows.append(PrintedRow(cells, under=(*reasons(line, names), *remainders(card, line))))
+        rows.append(
+            PrintedRow(cells, under=(*change_notes(line, names), *remainder_notes(card, line)))
+        )
     top = [Cell(name, "center", bold=True, down=2) for name in ("Mục", "Tiêu chí", "Điểm tối đa")]
     table = PrintedTable(
         widths=(12, None, 15, *[16] * len(layers)),
@@ -83,7 +89,7 @@ def score_sheet(card: Explanation, names: ClusterNames, letter: Letterhead) -> P
             PrintedRow((*top, Cell("Điểm chấm", "center", bold=True, across=len(layers)))),
             PrintedRow(tuple(Cell(name, "center", bold=True) for name in headings.values())),
         ),
-        rows=(*rows, *_totals(card, layers)),
+        rows=(*rows, *_total_rows(card, layers)),
         size=11,
     )
     notes = ["Số in đậm khác với cột đứng trước."]
@@ -101,7 +107,7 @@ def score_sheet(card: Explanation, names: ClusterNames, letter: Letterhead) -> P
 def layer_headings(cards: Collection[Explanation], names: ClusterNames) -> dict[str, str]:
     """Return the headings of the layers that the regulation has and some cards have reached."""
     scoring = names.rules.scoring
-    reviewed = any(changes(line, ["REVIEW"]) for card in cards for line in card.lines)
+    reviewed = any(changing_steps(line, ["REVIEW"]) for card in cards for line in card.lines)
     exist = layers_under(scoring, has_review=reviewed)
     reviewer = names.kind if scoring.review else "Thường trực"
     layers = [layer for layer in layers_reached(cards) if layer in exist]
@@ -118,26 +124,29 @@ def in_bold_where_changed(figures: Sequence[Decimal | None]) -> list[Cell]:
 
 def _criterion_cells(line: LineExplained) -> tuple[Cell, ...]:
     return (
-        Cell(before_name(line.criterion, ""), "center"),
+        Cell(code_prefix(line.criterion, ""), "center"),
         Cell(line.name),
-        Cell(most(line), "right"),
+        Cell(max_points_text(line), "right"),
     )
 
 
-def _heading(
+def _heading_row(
     card: Explanation, line: LineExplained, layers: Sequence[str], also: int = 0
 ) -> PrintedRow:
     """Return the row of a group of criteria with its sums, and `also` trailing empty cells."""
-    figures = [Cell(viet(s), "right", bold=True) for s in sums(card.lines, line.criterion, layers)]
+    figures = [
+        Cell(viet(subtotal), "right", bold=True)
+        for subtotal in heading_sums(card.lines, line.criterion, layers)
+    ]
     begin = (
         Cell(line.criterion, "center", bold=True),
         Cell(line.name, bold=True),
-        Cell(most(line), "right", bold=True),
+        Cell(max_points_text(line), "right", bold=True),
     )
     return PrintedRow((*begin, *figures, *[Cell()] * also), group=True)
 
 
-def _totals(card: Explanation, layers: Sequence[str], also: int = 0) -> list[PrintedRow]:
+def _total_rows(card: Explanation, layers: Sequence[str], also: int = 0) -> list[PrintedRow]:
     """Return the total's row, preceded by the raw sum if the total was capped or rescaled."""
     rows = []
     for name, most_of_all, points in (

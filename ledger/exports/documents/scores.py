@@ -11,7 +11,7 @@ from datetime import date
 from decimal import Decimal
 
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.paper import distinct_papers, same_paper
+from ledger.aggregates.document_register import distinct_documents, is_same_document
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
@@ -24,18 +24,18 @@ from ledger.questions.answer import EventTold, ObjectionView
 from ledger.questions.inspecting.attribution import Attribution, attribution, objections_at
 from ledger.questions.organising.directory import NamesView, names_in_season, standing_bodies
 from ledger.questions.organising.present_roles import leader_title
-from ledger.questions.plain_words import plainly, sentence
+from ledger.questions.plain_words import reword_plainly, sentence
 from ledger.questions.scoring.explanation import (
     Explanation,
     FigureStep,
     LineExplained,
     build_explanation,
 )
-from ledger.questions.scoring.scorecard import LineTold, card_in, prefetch_cards
+from ledger.questions.scoring.scorecard import LineTold, load_card_from, prefetch_cards
 from ledger.questions.scoring.standings import Standing, Standings, standings_in
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.scale import codes_under
-from ledger.rulebook.steps import first_points
+from ledger.rulebook.steps import first_points_label
 
 LATER_LAYERS = tuple(LAYER_FIELDS)[1:]
 """The layers in which somebody else than the unit sets the figures."""
@@ -63,14 +63,14 @@ class ClusterNames:
         return self.titles[Role.HEAD] if self.rules.scoring.review else self.standing_body
 
     @property
-    def first_scored(self) -> str:
+    def first_points_label(self) -> str:
         """Return the words before a criterion's initial points, such as «đơn vị tự chấm»."""
         return "đơn vị tự chấm" if self.rules.scoring.self else f"điểm {self.first_points}"
 
     @property
     def first_points(self) -> str:
         """Return the regulation's term for a scorecard's initial points."""
-        return first_points(self.rules.scoring)
+        return first_points_label(self.rules.scoring)
 
     @property
     def kind(self) -> str:
@@ -85,7 +85,7 @@ class ClusterNames:
 
     def within(self, text: str) -> str:
         """Return a sentence with the names of units and bodies in place of their codes."""
-        return self.names.within(text)
+        return self.names.replace_codes(text)
 
     def author(self, step: FigureStep) -> str:
         """Return who set a figure, as a paper says it."""
@@ -103,7 +103,7 @@ class ClusterScores:
     """The standings of a cluster, and the card of each unit that has one."""
 
     season: str
-    places: ClusterNames
+    naming: ClusterNames
     standings: Standings
     cards: Mapping[str, Explanation]
 
@@ -111,15 +111,15 @@ class ClusterScores:
     def scale(self) -> str:
         """Return the scorecards' distinct maximum totals as text."""
         totals = {card.card_scale.total for card in self.cards.values() if card.card_scale}
-        return "; ".join(map(viet_whole, sorted(totals))) or self.places.scale
+        return "; ".join(map(viet_whole, sorted(totals))) or self.naming.scale
 
-    def unit(self, code: str) -> str:
+    def unit_name(self, code: str) -> str:
         """Return the name of a unit."""
-        return self.places.names.get(code, code)
+        return self.naming.names.get(code, code)
 
-    def in_order(self) -> list[Standing]:
+    def rows_by_name(self) -> list[Standing]:
         """Return the units in the order of their names, not of their ranks."""
-        return sorted(self.standings.rows, key=lambda row: self.unit(row.unit))
+        return sorted(self.standings.rows, key=lambda row: self.unit_name(row.unit))
 
 
 def scores_in(
@@ -129,17 +129,20 @@ def scores_in(
 
     The reckoning may include events after `point` that are only supposed, not recorded.
     """
-    standings, cards = standings_in(ledger, reckoning, point, season, cluster), {}
+    standings = standings_in(ledger, reckoning, point, season, cluster)
+    cards = {}
     units = [row.unit for row in standings.rows if row.has_points]
     prefetch_cards(reckoning, season, units)
     for unit in units:
-        card = card_in(ledger, reckoning, point, season, unit)
+        card = load_card_from(ledger, reckoning, point, season, unit)
         cards[unit] = build_explanation(ledger, card, season, unit, valid_on=reckoning.valid_on)
-    names = places(ledger, season, cluster, as_of=point.position, valid_on=reckoning.valid_on)
+    names = cluster_names(
+        ledger, season, cluster, as_of=point.position, valid_on=reckoning.valid_on
+    )
     return ClusterScores(season, names, standings, cards)
 
 
-def places(
+def cluster_names(
     ledger: Ledger, season: str, cluster: str, *, as_of: int, valid_on: date | None = None
 ) -> ClusterNames:
     """Return the names and titles for a cluster's documents.
@@ -149,7 +152,7 @@ def places(
     if not (state := ledger.state(Cluster, cluster, until=Cut(as_of))).version:
         raise Unknown(f"không có cụm, khối {cluster}")
     year = ledger.state(Season, season, until=Cut(as_of))
-    day = year.within(valid_on or date.max)
+    day = year.clamp_date(valid_on or date.max)
     names = names_in_season(ledger, season, as_of, valid_on, known=year)
     standing = standing_bodies(ledger, day, Cut(as_of)).get(year.council, "")
     return ClusterNames(
@@ -162,57 +165,60 @@ def places(
             Role.HEAD: leader_title(state, "HEAD"),
             Role.DEPUTY: leader_title(state, "DEPUTY"),
         },
-        rules=ledger.regulations.of(year, day),
+        rules=ledger.regulations.for_season(year, day),
         deputy_unit=state.holder("DEPUTY", day, season),
         objections=objections_at(ledger, Cut(as_of, valid_on)),
     )
 
 
-def own_total(row: Standing) -> str:
+def self_score_text(row: Standing) -> str:
     """Return the self-score of a unit that has points, or that it sent none."""
     return "Không gửi" if row.own is None else viet(row.own)
 
 
-def changes(line: LineExplained, layers: Collection[str] = LATER_LAYERS) -> list[FigureStep]:
+def changing_steps(line: LineExplained, layers: Collection[str] = LATER_LAYERS) -> list[FigureStep]:
     """Return the steps by which others than the unit changed a figure, in order."""
     valid_steps = (step for step in line.steps if step.voided_by is None and step.layer in layers)
     return [step for step in valid_steps if step.before != step.after and not step.is_first]
 
 
-def why(step: FigureStep, besides: DocumentRef | None = None) -> str:
+def change_reason(step: FigureStep, besides: DocumentRef | None = None) -> str:
     """Return the reason for a change of points and the documents cited, or "no reason given".
 
     `besides` is the document being written, which must not cite itself.
     """
     reason = "lý do đã được xóa theo quyết định" if step.erased else step.reason
     if step.restates:
-        return plainly(
+        return reword_plainly(
             f"Giữ nguyên {viet(step.after)} điểm: thay đổi ở {step.restates} đã tính trong đó."
         )
-    parts = [
-        reason,
-        f"{'trả lại điểm đã ' if step.before is not None and step.after > step.before else ''}"
-        f"trừ theo {'; '.join(step.reprimands)}"
-        if step.reprimands
-        else None,
-        papers([paper for paper in step.documents if not (besides and same_paper(paper, besides))]),
+    deduction = None
+    if step.reprimands:
+        is_refund = step.before is not None and step.after > step.before
+        deduction = (
+            f"{'trả lại điểm đã ' if is_refund else ''}trừ theo {'; '.join(step.reprimands)}"
+        )
+    documents = [
+        paper for paper in step.documents if not (besides and is_same_document(paper, besides))
     ]
+    parts = (reason, deduction, document_names(documents))
     return " ".join(sentence(part) for part in parts if part) or "Không ghi lý do."
 
 
-def papers(documents: Sequence[DocumentRef]) -> str:
-    """Return the names of documents."""
-    return "; ".join(dict.fromkeys(paper.printed for paper in distinct_papers(documents)))
+def document_names(documents: Sequence[DocumentRef]) -> str:
+    """Return the distinct documents' printed names, joined by semicolons."""
+    return "; ".join(dict.fromkeys(paper.printed for paper in distinct_documents(documents)))
 
 
-def reasons(line: LineExplained, names: ClusterNames) -> tuple[str, ...]:
+def change_notes(line: LineExplained, names: ClusterNames) -> tuple[str, ...]:
     """Return each change of a figure: the day, who changed it, and why."""
     return tuple(
-        f"{viet_day(step.on)}, {names.author(step)}: {why(step)}" for step in changes(line)
+        f"{viet_day(step.on)}, {names.author(step)}: {change_reason(step)}"
+        for step in changing_steps(line)
     )
 
 
-def remainders(
+def remainder_notes(
     card: Explanation, line: LineExplained, layers: Collection[str] = LATER_LAYERS
 ) -> list[str]:
     """Return a sentence for each change of a criterion's points that no valid act explains."""
@@ -223,17 +229,17 @@ def remainders(
     ]
 
 
-def most(line: LineTold) -> str:
+def max_points_text(line: LineTold) -> str:
     """Return a criterion's maximum points as text.
 
-    >>> most(LineTold(criterion="P.1", type="penalty", max=Decimal("25.00")))
+    >>> max_points_text(LineTold(criterion="P.1", type="penalty", max=Decimal("25.00")))
     'trừ 25'
     """
     figure = "" if line.max is None or line.rest_of else viet_whole(line.max)
     return f"trừ {figure}" if line.type == "penalty" and figure else figure
 
 
-def sums(
+def heading_sums(
     lines: Sequence[LineExplained], heading: str, layers: Sequence[str]
 ) -> tuple[Decimal | None, ...]:
     """Return the sum below a heading for each layer; None where a line has no figure."""
@@ -248,14 +254,10 @@ def _sum(figures: Sequence[Decimal | None]) -> Decimal | None:
 
 
 def layers_reached(cards: Collection[Explanation]) -> tuple[str, ...]:
-    """Return the layers in which at least one card has a total; at least the first two."""
+    """Return the layers up to the last in which some card has a total; at least two."""
     layers = tuple(LAYER_FIELDS)
-    last = max(
-        (
-            index
-            for index, layer in enumerate(layers)
-            if any(getattr(card.totals, LAYER_FIELDS[layer]) is not None for card in cards)
-        ),
-        default=0,
-    )
-    return layers[: max(last, 1) + 1]
+    count = 2
+    for number, layer in enumerate(layers, start=1):
+        if any(getattr(card.totals, LAYER_FIELDS[layer]) is not None for card in cards):
+            count = max(count, number)
+    return layers[:count]

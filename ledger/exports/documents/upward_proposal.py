@@ -1,23 +1,26 @@
-"""The office's own proposal (tờ trình) of the awards that a higher body grants."""
+"""Generate the letter (tờ trình) in which the office proposes awards that a higher body grants.
 
-from ledger.exports.documents.award_decision import award_list, by_award, council_proposals
+"DISTRICT" is the code of the office that organises the competition, and "CITY" of its superior.
+"""
+
+from ledger.exports.documents.award_decision import award_list, council_proposals, units_by_award
 from ledger.exports.documents.council import (
     CouncilYear,
     annex,
-    collectives,
+    collectives_text,
+    full_body_name,
     ground_paragraphs,
-    in_full,
     list_items,
     with_committee_head,
 )
 from ledger.exports.documents.office import Letterhead
 from ledger.exports.documents.parts import Paragraph, PrintedPaper
 from ledger.kernel.refusals import Refused
-from ledger.questions.awarding.proceedings import subject
+from ledger.questions.awarding.proceedings import subject_code
 from ledger.rulebook.regulation import Regulation
 
 
-def granted_above(rules: Regulation) -> list[str]:
+def awards_granted_above(rules: Regulation) -> list[str]:
     """Return the awards that the office can only propose."""
     return [award.code for award in rules.awards if award.granted_by != "DISTRICT"]
 
@@ -25,19 +28,21 @@ def granted_above(rules: Regulation) -> list[str]:
 def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
     """Return the office's latest proposal to its superior. Raises Refused if it has made none."""
     rules = year.rules
-    events = year.proceedings.last_proposals(granted_above(rules))
+    events = year.proceedings.last_proposals(awards_granted_above(rules))
     if not events:
         raise Refused(
             f"{letter.issuer} chưa đề nghị cấp trên khen thưởng tập thể nào; hãy lập dự thảo từ "
             "phiếu «Đề nghị khen thưởng nhiều đơn vị»"
         )
-    units = by_award(year, events)
-    addressee = in_full(rules.name_of("CITY"))
+    units = units_by_award(year, events)
+    addressee = full_body_name(rules.name_of("CITY"))
     requests = []
     for level, level_units in units.items():
         grantor = rules.grantor(level)
         grants = "Tặng" if grantor == "CITY" else f"Trình {rules.grantor_name(grantor)} tặng"
-        requests.append(f"{grants} {year.award(level)} cho {collectives(len(level_units))}")
+        requests.append(
+            f"{grants} {year.award_phrase(level)} cho {collectives_text(len(level_units))}"
+        )
     proposals = council_proposals(year, events)
     basis = (
         f"đề nghị của {year.council} tại {proposals}"
@@ -45,15 +50,15 @@ def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
         else f"kết quả thi đua {letter.year} của các cụm, khối"
     )
     ballots = {(event.stream, event.facts.level): event for event in year.proceedings.ballots()}
-    cited_ballots = filter(
-        None, (ballots.get((event.stream, event.facts.level)) for event in events)
-    )
-    votes = [
-        f"{year.name(subject(event))}, {year.award(event.facts.level)}: "
-        f"{ballot.facts.in_favour}/{ballot.facts.members} thành viên đồng ý"
-        for event in events
-        if (ballot := ballots.get((event.stream, event.facts.level)))
-    ]
+    cited_ballots = []
+    votes = []
+    for event in events:
+        if ballot := ballots.get((event.stream, event.facts.level)):
+            cited_ballots.append(ballot)
+            votes.append(
+                f"{year.name(subject_code(event))}, {year.award_phrase(event.facts.level)}: "
+                f"{ballot.facts.in_favour}/{ballot.facts.members} thành viên đồng ý"
+            )
     return with_committee_head(
         letter.paper(
             title="Tờ trình",
@@ -62,7 +67,7 @@ def upward_proposal(year: CouncilYear, letter: Letterhead) -> PrintedPaper:
             parts=(
                 *ground_paragraphs(year.grounds(letter)),
                 Paragraph(
-                    f"Trên cơ sở {basis}, {in_full(letter.issuer)} đề nghị {addressee} "
+                    f"Trên cơ sở {basis}, {full_body_name(letter.issuer)} đề nghị {addressee} "
                     "khen thưởng các "
                     f"tập thể có thành tích trong phong trào thi đua {letter.year} (có danh sách "
                     "kèm theo) như sau:"

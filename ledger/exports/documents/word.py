@@ -21,7 +21,7 @@ from docx.table import Table as WordTable
 from docx.text.paragraph import Paragraph as WordParagraph
 from docxtpl.template import DocxTemplate
 
-from ledger.exports.documents.lettering import MISSING, replace_letters
+from ledger.exports.documents.lettering import MISSING_GLYPH, replace_letters
 from ledger.exports.documents.parts import (
     WIDE_TEXT,
     Annex,
@@ -38,7 +38,7 @@ from ledger.exports.documents.parts import (
     Receivers,
     Signature,
     Signatures,
-    signed_ends,
+    signature_ranges,
 )
 
 DOCX = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
@@ -46,8 +46,8 @@ _TEMPLATE = Path(__file__).parent / "templates" / "letter.docx"
 _WIDTH = 165.0
 """The width of a letter's text, in millimetres."""
 _SHORT_TABLE = 10
-_FIRST_MOMENT = (1980, 1, 1, 0, 0, 0)
-_NOT_IN_XML = dict.fromkeys((0xFFFE, 0xFFFF), MISSING)
+_ZIP_EPOCH = (1980, 1, 1, 0, 0, 0)
+_NOT_IN_XML = dict.fromkeys((0xFFFE, 0xFFFF), MISSING_GLYPH)
 """Code points that a text of the ledger may have, and XML may not."""
 _ALIGNED = {
     "left": WD_ALIGN_PARAGRAPH.LEFT,
@@ -81,10 +81,10 @@ def render_docx(paper: PrintedPaper) -> bytes:
     if paper.layout == "wide":
         _turn_page(document)
     before_signature = {
-        index for first, last in signed_ends(paper.parts) for index in range(first, last)
+        index for first, last in signature_ranges(paper.parts) for index in range(first, last)
     }
     for index, part in enumerate(paper.parts):
-        _add(document, part)
+        _add_part(document, part)
         if index in before_signature:
             _keep_with_next(document, part)
     archive = BytesIO()
@@ -117,7 +117,7 @@ def _keep_with_next(document: Document, part: Part) -> None:
         paragraph.paragraph_format.keep_with_next = True
 
 
-def _add(document: Document, part: Part) -> None:
+def _add_part(document: Document, part: Part) -> None:
     """Add a part at the end of a document."""
     match part:
         case Heading():
@@ -181,11 +181,9 @@ def _add_table(document: Document, part: PrintedTable) -> None:
     rows = (*part.head, *part.rows)
     table = document.add_table(len(rows), len(part.widths), style="Table Grid")
     table.autofit = False
-    flexible_count = part.widths.count(None)
-    rest = (_text_width(document) - sum(width or 0 for width in part.widths)) / (
-        flexible_count or 1
-    )
-    widths = [rest if width is None else width for width in part.widths]
+    spare_width = _text_width(document) - sum(width or 0 for width in part.widths)
+    flexible_width = spare_width / (part.widths.count(None) or 1)
+    widths = [flexible_width if width is None else width for width in part.widths]
     _set_widths(table, widths)
     table_xml = document.element.body.tbl_lst[-1]
     if _text_width(document) == WIDE_TEXT:  # its columns leave 0.8 mm beside a figure
@@ -193,7 +191,8 @@ def _add_table(document: Document, part: PrintedTable) -> None:
         for side in ("w:left", "w:right"):
             margins.append(OxmlElement(side, {qn("w:w"): "40", qn("w:type"): "dxa"}))
         table_xml.tblPr.insert_element_before(margins, "w:tblLook")
-    grid, style = [list(row.cells) for row in table.rows], document.styles["Cell"].style_id
+    grid = [list(row.cells) for row in table.rows]
+    style = document.styles["Cell"].style_id
     for top, left, cell in _cell_positions(part, len(widths)):
         target = grid[top][left]
         if cell.across > 1 or cell.down > 1:
@@ -210,7 +209,7 @@ def _add_table(document: Document, part: PrintedTable) -> None:
 
 
 def _cell_positions(part: PrintedTable, columns: int) -> Iterator[tuple[int, int, Cell]]:
-    """Yield each cell with its row and column, beside those that reach down from above."""
+    """Yield (row, column, cell), skipping the positions that cells above span."""
     spanned_cells: set[tuple[int, int]] = set()
     for top, row in enumerate((*part.head, *part.rows)):
         free = (column for column in range(columns) if (top, column) not in spanned_cells)
@@ -276,5 +275,5 @@ def _without_timestamps(archive: BytesIO) -> bytes:
     output = BytesIO()
     with ZipFile(archive) as source, ZipFile(output, "w", ZIP_DEFLATED) as target:
         for part in source.infolist():
-            target.writestr(ZipInfo(part.filename, _FIRST_MOMENT), source.read(part), ZIP_DEFLATED)
+            target.writestr(ZipInfo(part.filename, _ZIP_EPOCH), source.read(part), ZIP_DEFLATED)
     return output.getvalue()

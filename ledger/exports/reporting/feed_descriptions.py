@@ -1,4 +1,4 @@
-"""The columns of the feeds, for programs (JSON Schema) and for people (docs/reference/feeds.md)."""
+"""Describe the feeds (tables that other systems copy) as schemas and docs/reference/feeds.md."""
 
 from typing import Any
 
@@ -36,9 +36,9 @@ def row_schemas() -> dict[str, dict[str, Any]]:
             "title": row_schema_name(name),
             "description": f"{shape.title}. {_meaning(shape)}",
             "type": "object",
-            "properties": {column.name: _property(column) for column in shape.declared},
+            "properties": {column.name: _property(column) for column in shape.column_definitions},
             "required": list(shape.columns),
-            "x-key": list(shape.columns[: shape.key]),
+            "x-key": list(shape.columns[: shape.key_length]),
         }
         for name, shape in SERVED.items()
     }
@@ -52,8 +52,8 @@ def data_package() -> dict[str, Any]:
             "path": f"{name}?format=csv", "format": "csv", "encoding": "utf-8",
             "incremental": bool(shape.select),
             "schema": {
-                "fields": [_field(column) for column in shape.declared],
-                "primaryKey": shape.columns[: shape.key],
+                "fields": [_field(column) for column in shape.column_definitions],
+                "primaryKey": shape.columns[: shape.key_length],
             },
         }
         for name, shape in SERVED.items()
@@ -134,6 +134,6 @@ def feeds_page(say: Translate = translate_description) -> str:
             f"| `{column.name}` | {say('khóa') if column.key else ''} "
             f"| {say(_TYPES[column.type][0])} "
             f"| {say(column.unit or '')} | {say(column.description)} |"
-            for column in shape.declared
+            for column in shape.column_definitions
         ]
     return "\n".join(lines) + "\n"

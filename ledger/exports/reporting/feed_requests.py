@@ -23,11 +23,11 @@ from ledger.questions.reporting.feed_tokens import (
     ResumeToken,
     apply_mask,
     mark_of_position,
-    subject_of,
+    token_subject_of,
 )
 from ledger.questions.reporting.feeds import (
-    BY_DAY,
     FEEDS,
+    FEEDS_WITH_VALID_ON,
     LIMIT,
     FeedPage,
     FeedRow,
@@ -39,9 +39,9 @@ from ledger.questions.reporting.findings_feed import FINDINGS, finding_rows
 from ledger.questions.reporting.quotas_feed import QUOTAS, quota_rows
 from ledger.questions.reporting.results_feed import RESULTS, result_rows
 
-SNAPSHOT = "findings"
+FINDINGS_FEED = "findings"
 _SNAPSHOTS = {
-    SNAPSHOT: finding_rows,
+    FINDINGS_FEED: finding_rows,
     "overrides": override_rows,
     "results": result_rows,
     "quotas": quota_rows,
@@ -49,12 +49,12 @@ _SNAPSHOTS = {
 """The feeds that are always read whole."""
 SERVED: dict[str, Feed] = {
     **FEEDS,
-    SNAPSHOT: FINDINGS,
+    FINDINGS_FEED: FINDINGS,
     "overrides": OVERRIDES,
     "results": RESULTS,
     "quotas": QUOTAS,
 }
-FOLLOWING = ("after", "resume", "cursor", "limit")
+PAGING_PARAMETERS = ("after", "resume", "cursor", "limit")
 """The parameters with which a feed is read in parts."""
 
 
@@ -71,12 +71,12 @@ class FeedRequest(NamedTuple):
     cursor: str | None = None
     limit: int | None = None
     live: bool = False
-    """Do not report rows that are deleted during a paged download; the reader only appends."""
+    """Omit the rows marked as deleted; allowed for a first download only, not to resume one."""
     unverified: bool = False
     """Give rows although the ledger has failed a check."""
 
     @property
-    def shape(self) -> Feed:
+    def declaration(self) -> Feed:
         """Return the feed's declaration. Raises Unknown if there is no such feed."""
         if self.name not in SERVED:
             raise Unknown(f"không có luồng {self.name}; có: {', '.join(SERVED)}")
@@ -85,8 +85,8 @@ class FeedRequest(NamedTuple):
     @property
     def accepted_parameters(self) -> tuple[str, ...]:
         """Return the names of the parameters that this feed takes."""
-        day = ("valid_on",) if self.name in {*_SNAPSHOTS, *BY_DAY} else ()
-        parts = () if self.is_snapshot else FOLLOWING
+        day = ("valid_on",) if self.name in {*_SNAPSHOTS, *FEEDS_WITH_VALID_ON} else ()
+        parts = () if self.is_snapshot else PAGING_PARAMETERS
         return ("season", "cluster", "as_of", *day, *parts, "live", "unverified")
 
     @property
@@ -95,9 +95,9 @@ class FeedRequest(NamedTuple):
         return self.name in _SNAPSHOTS or self.valid_on is not None
 
 
-def decimals_of(name: str) -> set[str]:
+def decimal_columns(name: str) -> set[str]:
     """Return the columns of a feed that hold decimal numbers."""
-    return {column.name for column in SERVED[name].declared if column.type == "decimal"}
+    return {column.name for column in SERVED[name].column_definitions if column.type == "decimal"}
 
 
 def read_page(ledger: Ledger, feed_request: FeedRequest) -> FeedPage:
@@ -112,9 +112,9 @@ def read_page(ledger: Ledger, feed_request: FeedRequest) -> FeedPage:
             rows = tuple(whole_rows.rows)
             day = ledger.day_asked(feed_request.as_of, feed_request.valid_on)
         return FeedPage(
-            as_of=cut_view(whole_rows.at), valid_on=day, feed=feed_request.name, rows=rows
+            as_of=cut_view(whole_rows.as_of), valid_on=day, feed=feed_request.name, rows=rows
         )
-    after, cursor = _start(ledger, feed_request)
+    after, cursor = _check_and_find_start(ledger, feed_request)
     page = feed(
         ledger, feed_request.name, after=after, limit=feed_request.limit or LIMIT, cursor=cursor,
         as_of=feed_request.as_of, season=feed_request.season, cluster=feed_request.cluster,
@@ -135,13 +135,13 @@ def read_whole(ledger: Ledger, feed_request: FeedRequest) -> Iterator[WholeFeed]
 
     When resuming from a page that was not the last, the rows at its last position are repeated.
     """
-    after, _ = _start(ledger, feed_request)
+    after, _ = _check_and_find_start(ledger, feed_request)
     if feed_request.name in _SNAPSHOTS:
         _, point = ledger.cut(feed_request.as_of)
         is_past = ledger.day_asked(feed_request.as_of, None) < ledger.today()
         as_of = feed_request.as_of if is_past else point.position
         rows = _snapshot(ledger, feed_request._replace(as_of=as_of))
-        yield WholeFeed(point, feed_request.shape.columns, iter(rows))
+        yield WholeFeed(point, feed_request.declaration.columns, iter(rows))
         return
     with whole_feed(
         ledger, feed_request.name, after=after, as_of=feed_request.as_of,
@@ -200,9 +200,10 @@ def _token(ledger: Ledger, feed_request: FeedRequest, position: int) -> ResumeTo
     )
 
 
-def _start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
+def _check_and_find_start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
     """Check a request, and return the position and the cursor after which its rows begin."""
-    faults, title = Faults(), feed_request.shape.title
+    faults = Faults()
+    title = feed_request.declaration.title
     for name, value in feed_request._asdict().items():
         fits = value is None or name == "name" or name in feed_request.accepted_parameters
         says = (
@@ -220,7 +221,7 @@ def _start(ledger: Ledger, feed_request: FeedRequest) -> tuple[int, str | None]:
         return 0, None
     if feed_request.resume is None:
         return feed_request.after or 0, feed_request.cursor
-    # A link has both, and a cursor prevails.
+    # A link may have both `after` and `resume`; that is allowed with a cursor, which prevails.
     if feed_request.after is not None and feed_request.cursor is None:
         raise Refused("chỉ dùng một trong hai: after hoặc resume", field="after")
     with ledger.glancing() as connection:
@@ -246,4 +247,4 @@ def _mask(ledger: Ledger) -> int:
 
 
 def _subject(feed_request: FeedRequest) -> str:
-    return subject_of(feed_request.name, feed_request.season, feed_request.cluster)
+    return token_subject_of(feed_request.name, feed_request.season, feed_request.cluster)

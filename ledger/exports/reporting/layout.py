@@ -1,6 +1,8 @@
 """Create and upgrade the tables of schema `reports`, which mirror the feeds for SQL users.
 
-Several ledgers can share the schema; each one's rows are keyed by the name of its `log`.
+A feed is a flat table of data that the ledger exports. Several ledgers can share the schema; each
+one's rows are keyed by the name of its `log`. Row-level security confines a writer to the logs
+that the table `writers` gives it; a role that cannot write sees all rows.
 Other people's views and grants depend on the tables, so an upgrade only adds tables and
 columns. It never waits for a reader: what it cannot lock at once is left for the next time.
 No migration creates them, because they may be in another database.
@@ -41,7 +43,7 @@ class ReportTable(NamedTuple):
     name: str
     comment: str
     columns: tuple[ReportColumn, ...]
-    key: int = 1
+    key_length: int = 1
 
     @property
     def identifier(self) -> Identifier:
@@ -49,7 +51,7 @@ class ReportTable(NamedTuple):
         return Identifier(SCHEMA, self.name)
 
     @property
-    def names(self) -> tuple[str, ...]:
+    def column_names(self) -> tuple[str, ...]:
         """Return the names of its columns."""
         return tuple(column.name for column in self.columns)
 
@@ -63,7 +65,7 @@ WRITERS = ReportTable(
         _LOG._replace(comment="Tên nhật ký; để trống là sổ nằm ngay trong cơ sở dữ liệu này"),
         ReportColumn("role", "text", "Vai trò PostgreSQL"),
     ),
-    key=2,
+    key_length=2,
 )
 TRACKING = ReportTable(
     "tracking",
@@ -95,20 +97,20 @@ def _table_of(name: str, feed: Feed) -> ReportTable:
             _TYPES.get(column.type, column.type),
             f"{column.meaning} ({column.unit})" if column.unit else column.description,
         )
-        for column in feed.declared
+        for column in feed.column_definitions
         if not column.personal
     )
-    return ReportTable(name, f"{feed.title}. {feed.meaning}", (_LOG, *columns), feed.key + 1)
+    return ReportTable(name, f"{feed.title}. {feed.meaning}", (_LOG, *columns), feed.key_length + 1)
 
 
-OF_FEEDS = tuple(_table_of(name, feed) for name, feed in FEEDS.items() if feed.select)
-TABLES = (WRITERS, TRACKING, SOURCES, *OF_FEEDS)
+FEED_TABLES = tuple(_table_of(name, feed) for name, feed in FEEDS.items() if feed.select)
+TABLES = (WRITERS, TRACKING, SOURCES, *FEED_TABLES)
 
 Standing = dict[str, dict[str, str | None]]
 """The existing schema: table name → column name → comment. The key "" has the table's comment."""
 
 # An office may have had a schema of this name before. Only tables with our policy are ours.
-_STANDING = """
+_EXISTING_COLUMNS = """
     select relname::text, name, description
       from pg_class c join pg_policy on polrelid = c.oid and polname = 'ledger_writer',
            lateral (select 0, '' union all select attnum, attname::text from pg_attribute
@@ -138,20 +140,24 @@ _LACKING_RIGHTS = """
 """
 
 
-def standing(connection: Connection[Any]) -> Standing:
+def existing_tables(connection: Connection[Any]) -> Standing:
     """Return the report tables that exist, with their columns and comments, without locking."""
     tables: Standing = {}
-    for table, column, comment in connection.cursor(row_factory=tuple_row).execute(_STANDING):
+    for table, column, comment in connection.cursor(row_factory=tuple_row).execute(
+        _EXISTING_COLUMNS
+    ):
         tables.setdefault(table, {})[column] = comment
     return tables
 
 
-def lacking(tables: Standing) -> list[str]:
+def incomplete_tables(tables: Standing) -> list[str]:
     """Return the tables that are missing or lack a column."""
-    return [t.name for t in TABLES if not tables.get(t.name, {}).keys() >= {*t.names}]
+    return [t.name for t in TABLES if not tables.get(t.name, {}).keys() >= {*t.column_names}]
 
 
-def extend(owner: str, writers: Iterable[tuple[str, str]] = (), *, home: bool = False) -> list[str]:
+def extend_schema(
+    owner: str, writers: Iterable[tuple[str, str]] = (), *, home: bool = False
+) -> list[str]:
     """Add missing tables, columns and rights; return the errors that prevented any of them.
 
     `owner` is the owner's connection URL. `writers` are (log, role) pairs to admit. With `home`,
@@ -166,18 +172,9 @@ def extend(owner: str, writers: Iterable[tuple[str, str]] = (), *, home: bool = 
             connection.execute("set lock_timeout to '50ms'")
             if connection.execute("select where to_regnamespace('reports') is null").rowcount:
                 connection.execute("create schema reports")
-            tables = standing(connection)
+            tables = existing_tables(connection)
             for table in TABLES:
-                if statements := [*_changes(table, tables.get(table.name))]:
-                    try:
-                        connection.execute(SQL("; ").join(statements))  # one transaction
-                    except (
-                        psycopg.errors.LockNotAvailable,
-                        psycopg.errors.DuplicateTable,
-                    ) as error:
-                        if table in {WRITERS, TRACKING}:  # the policies of all others name them
-                            raise
-                        obstacles.append(f"{table.name}: {error.diag.message_primary}")
+                obstacles += _upgrade_table(connection, table, tables.get(table.name))
             at_home = [(HOME, role) for role in serving(connection)] if home else []
             _admit(connection, {*writers, *at_home})
         except psycopg.Error as error:
@@ -185,6 +182,23 @@ def extend(owner: str, writers: Iterable[tuple[str, str]] = (), *, home: bool = 
                 raise
             obstacles.append(str(error.diag.message_primary))
     return obstacles
+
+
+def _upgrade_table(
+    connection: Connection[Any], table: ReportTable, comments: dict[str, str | None] | None
+) -> list[str]:
+    """Create or extend a table in one transaction; return a lock or name conflict, if any.
+
+    For `WRITERS` and `TRACKING` such a conflict is raised, as is any other error.
+    """
+    if statements := [*_changes(table, comments)]:
+        try:
+            connection.execute(SQL("; ").join(statements))
+        except (psycopg.errors.LockNotAvailable, psycopg.errors.DuplicateTable) as error:
+            if table in {WRITERS, TRACKING}:  # the policies of all others name them
+                raise
+            return [f"{table.name}: {error.diag.message_primary}"]
+    return []
 
 
 def _changes(table: ReportTable, comments: dict[str, str | None] | None) -> Iterator[Composed]:
@@ -203,14 +217,15 @@ def _changes(table: ReportTable, comments: dict[str, str | None] | None) -> Iter
 
 
 def _creation(table: ReportTable) -> Iterator[Composed]:
-    name, key = table.identifier, SQL(", ").join(map(Identifier, table.names[: table.key]))
+    name = table.identifier
+    key = SQL(", ").join(map(Identifier, table.column_names[: table.key_length]))
     columns = SQL(", ").join(map(_column_definition, table.columns))
     yield SQL("create table {} ({}, primary key ({}))").format(name, columns, key)
     if table is WRITERS:  # the other policies read it with the rights of whoever asks
         yield SQL("create policy ledger_writer on {} for select using (true)").format(name)
         yield SQL("grant select on {} to public").format(name)
         return
-    own_rows = SQL(_OWN_ROWS).format(log=Identifier(table.names[0]))
+    own_rows = SQL(_OWN_ROWS).format(log=Identifier(table.column_names[0]))
     yield SQL("create policy ledger_writer on {} using ({})").format(name, own_rows)
     yield SQL("create policy reader on {} for select using ({})").format(name, SQL(_NO_WRITER))
 
@@ -226,7 +241,7 @@ def _admit(connection: Connection[Any], writers: set[tuple[str, str]]) -> None:
     under them `pg_dump` fails for a role that may only read everything.
     """
     existing = {*connection.execute("select log, role from reports.writers")}
-    tables = [*standing(connection)]
+    tables = [*existing_tables(connection)]
     if any(log != HOME for log, _ in writers | existing):
         for (table,) in connection.execute(_UNGUARDED, (tables,)).fetchall():
             guard = SQL("alter table {} enable row level security")

@@ -7,25 +7,25 @@ already been notified, voted on or decided.
 from collections.abc import Iterable, Iterator
 from datetime import date
 
+from ledger.inspection.signals.override_effects import EFFECT_KINDS
 from ledger.inspection.signals.override_list import OverrideFilter, overrides
-from ledger.inspection.signals.overriding import EFFECT_KINDS
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
 from ledger.questions.answer import EventTold, Moment
-from ledger.questions.inspecting.overrides import OverrideKind
+from ledger.questions.inspecting.override_tracker import OverrideKind
 from ledger.questions.organising.directory import names_over_time
-from ledger.questions.plain_words import for_officials
+from ledger.questions.plain_words import reword_for_officials
 from ledger.questions.reporting.feed_definitions.declaration import (
     SEASON,
     FeedColumn,
     day,
-    declare,
+    declare_feed,
     flag,
     text,
 )
 from ledger.questions.reporting.feeds import FeedRow
 
-OVERRIDES = declare(
+OVERRIDES = declare_feed(
     "Ghi đè",
     "Một lần ghi đè lên việc của nơi khác hoặc việc đã thông báo, bỏ phiếu, quyết định. Mỗi lần "
     "đọc là toàn bộ danh sách, thay cho lần đọc trước.",
@@ -57,7 +57,7 @@ def override_rows(
     names = names_over_time(ledger, answer.as_of.position, valid_on)
 
     def describe(events: Iterable[EventTold | None]) -> str | None:
-        return _join_distinct(for_officials(event.says, names) for event in events if event)
+        return _join_distinct(reword_for_officials(event.says, names) for event in events if event)
 
     for override in answer.overrides:
         events = [step.event for step in override.steps]
@@ -84,7 +84,7 @@ def override_rows(
                 paper.printed for event in events for paper in event.documents
             ),
             "effects": _join_distinct(
-                for_officials(": ".join(filter(None, parts)), names) for parts in effects
+                reword_for_officials(": ".join(filter(None, parts)), names) for parts in effects
             ),
         }
 

@@ -1,9 +1,12 @@
-"""The projection that copies the feeds' rows into schema `reports`.
+"""The projection that copies the feeds' rows into the SQL schema `reports`.
 
-Events only say which feeds and seasons to ask; the rows come from the feeds, so no rule is written
-twice. A batch reads all feeds in one snapshot, which may be ahead of its events, and is tracked at
-that snapshot's position. So the tables always show the ledger as it was at one position, and a
-fill is one transaction however long the journal is.
+A feed is a query for the read-model rows that changed after a position; each has a table here.
+Several ledgers can share the tables, and `log` is a ledger's name.
+
+Events only determine which feeds and seasons to query, so no rule is written twice. A batch reads
+all feeds in one snapshot, which may be ahead of its events, and is tracked at that snapshot's
+position. So the tables always show the ledger as it was at one position, and the initial load is
+one transaction however long the journal is.
 """
 
 from collections.abc import Callable, Iterable
@@ -20,17 +23,23 @@ from psycopg.sql import SQL, Composed, Identifier
 from pydantic_core import to_json
 
 from ledger.aggregates import report_sharing
-from ledger.exports.reporting.layout import OF_FEEDS, SOURCES, ReportTable, lacking, standing
+from ledger.exports.reporting.layout import (
+    FEED_TABLES,
+    SOURCES,
+    ReportTable,
+    existing_tables,
+    incomplete_tables,
+)
 from ledger.journal.batches import Batch, BatchProjection, BatchView
 from ledger.journal.history_marks import mark_at
 from ledger.journal.notifications import Bookmark
 from ledger.ledger import Ledger, head_of
-from ledger.projections.definition import PACKAGE, definition
+from ledger.projections.code_fingerprint import PACKAGE, projection_fingerprint
 from ledger.projections.shipped import PROJECTIONS
-from ledger.questions.reporting.feeds import FEEDS, FeedRow, moved_rows
+from ledger.questions.reporting.feeds import FEEDS, FeedRow, changed_rows
 
 _ROWS_AT_ONCE = 2_000
-_STREAMS_MOST = 5_000
+_MAX_STREAMS = 5_000
 """If more streams than this have events to catch up on, all feeds and seasons are asked."""
 
 _STREAMS = "select distinct originator_id from ledger.events where notification_id > %s limit %s"
@@ -73,25 +82,28 @@ class ReportsProjection(BatchProjection):
         consents. Its value is the default until consent is first given or withdrawn.
         """
         super().__init__(view)
-        self._ledger, self._extend, self._at_first = ledger, extend, shares_at_first
-        self.lacking: list[str] = []
+        self._ledger, self._extend, self._default_consent = ledger, extend, shares_at_first
+        self.incomplete_tables: list[str] = []
         """The tables that were missing, or lacked a column, when last looked at."""
 
     def wanted(self) -> bool:
         """Return whether the rows need no consent, or have it."""
-        if self._at_first is None:
+        if self._default_consent is None:
             return True
         with self._ledger.glancing() as connection:
             return self._has_consent(connection)
 
     def outdated(self, cursor: Cursor[DictRow], log: str) -> bool:
-        """Return whether the log's rows were filled by other code, or into other columns."""
+        """Try to complete the schema; return whether the log's rows must be copied anew.
+
+        They must if the code, read models or columns have changed, or `sources` lacks its row.
+        """
         tables = self._tables(cursor)
-        if self.lacking:
+        if self.incomplete_tables:
             self._extend()
         query = "select definition from reports.sources where log = %s"
         source = cursor.execute(query, (log,)).fetchone()
-        if source is None:
+        if source is None:  # a bookmark without a row in `sources` claims rows that are not there
             return self.view.bookmark(cursor, log).position > 0
         with self._ledger.glancing() as connection:
             return bool(source["definition"] != _definition(connection, tables))
@@ -115,7 +127,7 @@ class ReportsProjection(BatchProjection):
             for table in tables:
                 for season in seasons_by_feed.get(table.name, ()):
                     feed = FEEDS[table.name]
-                    rows = moved_rows(self._ledger, connection, feed, batch.after, season)
+                    rows = changed_rows(self._ledger, connection, feed, batch.after, season)
                     with closing(rows):  # before the connection goes back, also after an error
                         _write(cursor, batch.log, table, rows)
             ((councils,),) = connection.execute(_COUNCILS).fetchall()
@@ -123,38 +135,42 @@ class ReportsProjection(BatchProjection):
             return Bookmark(head.position, mark_at(connection, head.position))
 
     def _has_consent(self, connection: Connection[Any]) -> bool:
-        if self._at_first is None:
+        if self._default_consent is None:
             return True
-        last = connection.execute(_LAST_TOPIC, (report_sharing.STREAM,)).fetchone()
-        return self._at_first if last is None else last[0] == report_sharing.AGREED
+        last_event = connection.execute(_LAST_TOPIC, (report_sharing.SHARING_STREAM,)).fetchone()
+        if last_event is None:  # consent was never given or withdrawn
+            return self._default_consent
+        (topic,) = last_event
+        return bool(topic == report_sharing.SHARING_AGREED_TOPIC)
 
     def _tables(self, cursor: Cursor[DictRow]) -> list[ReportTable]:
         """Return the tables of feeds that the schema has, with the columns that it has."""
-        existing = standing(cursor.connection)
-        self.lacking = lacking(existing)
+        existing = existing_tables(cursor.connection)
+        self.incomplete_tables = incomplete_tables(existing)
         return [
             table._replace(
                 columns=tuple(c for c in table.columns if c.name in existing[table.name])
             )
-            for table in OF_FEEDS
+            for table in FEED_TABLES
             if table.name in existing
         ]
 
 
 def _affected_seasons(connection: Connection[Any], batch: Batch) -> dict[str, set[str | None]]:
     """Map each feed to the seasons whose rows may have changed; None means all seasons."""
+    is_initial_load = not batch.after  # the batch has the positions above `after`, up to `upto`
     streams = {recorded.stream for recorded in batch.events}
-    if batch.after:
+    if not is_initial_load:  # the snapshot also includes the events after the batch
         streams |= {
-            stream for (stream,) in connection.execute(_STREAMS, (batch.upto, _STREAMS_MOST))
+            stream for (stream,) in connection.execute(_STREAMS, (batch.upto, _MAX_STREAMS))
         }
-    is_much = not batch.after or len(streams) >= _STREAMS_MOST
-    if is_much or connection.execute(_VOIDED, (batch.after,)).fetchone():
+    is_full_refresh = is_initial_load or len(streams) >= _MAX_STREAMS
+    if is_full_refresh or connection.execute(_VOIDED, (batch.after,)).fetchone():
         return {name: {None} for name in FEEDS}
     seasons = {season for (season,) in connection.execute("select season from reading.season")}
     seasons_by_feed: dict[str, set[str | None]] = {}
     for stream in streams:
-        kind, *path = stream.split("/")
+        kind, *path = stream.split("/")  # a stream within a season is «kind/season/…»
         season = path[0] if len(path) > 1 and path[0] in seasons else None
         for name in _feeds_of(kind):
             seasons_by_feed.setdefault(name, set()).add(
@@ -165,19 +181,24 @@ def _affected_seasons(connection: Connection[Any], batch: Batch) -> dict[str, se
 
 @cache
 def _feeds_of(kind: str) -> list[str]:
-    """Return the feeds that read streams of a kind, or the tables that these write."""
-    tables = {t.name for p in PROJECTIONS if kind in p.drafts for t in p.drafts[kind].tables}
+    """Return the feeds that depend on a kind of stream, directly or through a read model."""
+    tables: set[str] = set()  # the read-model tables that events of such streams write to
+    for projection in PROJECTIONS:
+        if kind in projection.drafts:
+            tables.update(table.name for table in projection.drafts[kind].tables)
     return [name for name, feed in FEEDS.items() if feed.tables & tables or kind in feed.streams]
 
 
 def _write(cursor: Cursor[DictRow], log: str, table: ReportTable, rows: Iterable[FeedRow]) -> None:
+    """Upsert a feed's changed rows, and delete those that it marks as deleted, in chunks."""
     feed = FEEDS[table.name]
-    values = itemgetter(*table.names[1:])
+    values = itemgetter(*table.column_names[1:])  # the first column is `log`
     unread = iter(rows)
     while chunk := [*islice(unread, _ROWS_AT_ONCE)]:
         present = [values(row) for row in chunk if not feed.is_deleted(row)]
-        deleted_keys = [values(row)[: feed.key] for row in chunk if feed.is_deleted(row)]
-        for statement, arguments in zip(_statements(table), (present, deleted_keys), strict=True):
+        deleted_keys = [values(row)[: feed.key_length] for row in chunk if feed.is_deleted(row)]
+        upsert, delete = _statements(table)
+        for statement, arguments in ((upsert, present), (delete, deleted_keys)):
             if arguments:
                 cursor.execute(statement, {"log": log, "rows": to_json(arguments).decode()})
 
@@ -192,7 +213,10 @@ def _statements(table: ReportTable) -> tuple[bytes, bytes]:
     def identifiers(names: Iterable[str], *qualifier: str) -> Composed:
         return SQL(", ").join(Identifier(*qualifier, name) for name in names)
 
-    key, rest = table.names[1 : table.key], table.names[table.key :]
+    # The columns are `log`, the rest of the primary key, then the others.
+    key = table.column_names[1 : table.key_length]
+    rest = table.column_names[table.key_length :]
+    # In the SQL, `r` is one JSON row, `given` all of them as typed columns, `t` the stored row.
     casts = SQL(", ").join(
         SQL("(r ->> {})::{} as {}").format(index, SQL(column.type), Identifier(column.name))
         for index, column in enumerate(table.columns[1:])
@@ -220,7 +244,7 @@ def _definition(connection: Connection[Any], tables: Iterable[ReportTable]) -> s
     """Return a fingerprint of all that the rows depend on, apart from the events."""
     table_names = sorted({name for feed in FEEDS.values() for name in feed.tables})
     ((read_models,),) = connection.execute(_READ_MODELS, (table_names,)).fetchall()
-    shape = [(table.name, table.names) for table in tables]
+    shape = [(table.name, table.column_names) for table in tables]
     return sha256(f"{_code_fingerprint()} {read_models} {shape}".encode()).hexdigest()[:16]
 
 
@@ -231,4 +255,7 @@ def _code_fingerprint() -> str:
         for part in ("questions", "exports/reporting")
         for file in (PACKAGE / part).rglob("*.py")
     )
-    return definition() + sha256(b"".join(file.read_bytes() for file in sorted(files))).hexdigest()
+    return (
+        projection_fingerprint()
+        + sha256(b"".join(file.read_bytes() for file in sorted(files))).hexdigest()
+    )

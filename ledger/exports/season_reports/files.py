@@ -9,12 +9,12 @@ from ledger.exports.season_reports.query import REPORTS
 from ledger.exports.season_reports.rows import ReportRow
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
-from ledger.questions.reporting.feed_files import FeedFormat, text_of
+from ledger.questions.reporting.feed_files import FeedFormat, serialise_rows
 from ledger.rulebook.unitemised import code_shown
 
 
 def _columns(name: str) -> dict[str, tuple[type, str]]:
-    """Return the type and the heading of each field that has a heading."""
+    """Return (type, heading) by field, for the `Annotated` fields of a report's row class."""
     hints = get_type_hints(REPORTS[name].row, include_extras=True)
     return {
         field: (hint.__origin__, hint.__metadata__[0].label)
@@ -44,8 +44,8 @@ def report_csv(name: str, rows: Iterable[ReportRow], *, comma: bool = False) -> 
     columns = _columns(name)
     decimals = {c for c, (kind, _) in columns.items() if Decimal in {kind, *get_args(kind)}}
     plain = ({column: _plain(getattr(row, column)) for column in columns} for row in rows)
-    form = FeedFormat("text/csv", comma=comma)
-    return "".join(text_of(form, tuple(columns), plain, decimals)).encode()
+    form = FeedFormat("text/csv", has_decimal_comma=comma)
+    return "".join(serialise_rows(form, tuple(columns), plain, decimals)).encode()
 
 
 def _plain(value: Cell) -> str | int | None:

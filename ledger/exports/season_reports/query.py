@@ -1,4 +1,10 @@
-"""Query: the reports of a season, all as of one point in time."""
+"""Query: the statistical reports of a season (competition year), all as of one point in time.
+
+`REPORTS` lists them: mean points by cluster, points by unit (a competing organisation in a
+cluster) beside its previous season's, points lost by criterion, awards, and disagreements.
+`as_of` limits events by when they were recorded, and `valid_on` by when they took effect. A `cut`
+combines both, and a `reckoning` is a read-only view of the journal at a cut.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
@@ -9,7 +15,7 @@ from typing import NamedTuple
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.season import Season
-from ledger.exports.season_reports.losses import losses
+from ledger.exports.season_reports.losses import criterion_losses
 from ledger.exports.season_reports.rows import (
     ClusterAwards,
     ClusterYears,
@@ -18,7 +24,7 @@ from ledger.exports.season_reports.rows import (
     ReportRow,
     UnitYears,
 )
-from ledger.exports.season_reports.years import means, ranked_units, with_previous_season
+from ledger.exports.season_reports.years import cluster_means, ranked_units, with_previous_season
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.rosters import rosters
@@ -46,50 +52,61 @@ class ReportBasis:
     def __init__(self, ledger: Ledger, season: str, as_of: Moment, valid_on: date | None) -> None:
         """Fix the point in time. Raises Unknown if the season did not exist by then."""
         cut, point = ledger.cut(as_of, valid_on)
-        self._read = ledger.reckoning(cut)
-        seasons = self._read.states(Season, undated=True)
+        self._reckoning = ledger.reckoning(cut)
+        # `undated` includes events that take effect after `valid_on`.
+        seasons = self._reckoning.states(Season, undated=True)
         if season not in seasons or seasons[season].starts_on is None:
             raise unknown_season(ledger, season)
-        self.season, self.previous = season, season_before(seasons, season)
-        self.answer, self.valid_on = Answer(as_of=cut_view(point), valid_on=valid_on), valid_on
+        self.season = season
+        self.previous = season_before(seasons, season)
+        self.answer = Answer(as_of=cut_view(point), valid_on=valid_on)
+        self.valid_on = valid_on
         self.names = names_in_season(ledger, season, as_of, valid_on)
         self._ledger, self._cut = ledger, cut
-        self._asked = as_of
+        self._as_of = as_of
 
     def _overview(self, season: str) -> list[ClusterOverview]:
-        clusters = rosters(self._read, season, self.valid_on)
-        return [cluster_overview(self._read, season, code) for code in clusters]
+        """Return the standings of each cluster of a season."""
+        clusters = rosters(self._reckoning, season, self.valid_on)
+        return [cluster_overview(self._reckoning, season, code) for code in clusters]
 
     @cached_property
     def _years(self) -> list[tuple[ClusterYears, list[UnitYears]]]:
         """Return each cluster's means and unit rows, cached until its standings change."""
-        memoize, earlier = self._ledger.kept.cached_result, list[UnitYears]()
-        if self.previous:
-            names = names_in_season(self._ledger, self.previous, self._asked, self.valid_on)
-            before = self._overview(self.previous), names
-            earlier = memoize(
-                ("ranked", self.previous), lambda: ranked_units(*before), source=before
-            )
+        previous_units = self._previous_units()
 
-        def years(overview: ClusterOverview) -> tuple[ClusterYears, list[UnitYears]]:
-            units = with_previous_season(ranked_units([overview], self.names), earlier)
-            return means(units, overview.cluster, self._name(overview.cluster)), units
+        def compare(overview: ClusterOverview) -> tuple[ClusterYears, list[UnitYears]]:
+            units = with_previous_season(ranked_units([overview], self.names), previous_units)
+            return cluster_means(units, overview.cluster, self._name(overview.cluster)), units
 
+        # A result is cached under its key, and reused only while `source` is equal.
         return [
-            memoize(
+            self._ledger.cache.cached_result(
                 ("years", self.season, overview.cluster),
-                partial(years, overview),
-                source=(overview, self.names, earlier),
+                partial(compare, overview),
+                source=(overview, self.names, previous_units),
             )
             for overview in self._overview(self.season)
         ]
+
+    def _previous_units(self) -> list[UnitYears]:
+        """Return the ranked units of the previous season; empty if there is no such season."""
+        if not self.previous:
+            return []
+        names = names_in_season(self._ledger, self.previous, self._as_of, self.valid_on)
+        overviews = self._overview(self.previous)
+        return self._ledger.cache.cached_result(
+            ("ranked", self.previous),
+            lambda: ranked_units(overviews, names),
+            source=(overviews, names),
+        )
 
     def units(self) -> list[UnitYears]:
         """Return each ranked unit's result, with its result in the previous season."""
         return [row for _, units in self._years for row in units]
 
     def unranked_count(self) -> int:
-        """Return how many members have no complete figures, and so are in no comparison."""
+        """Return how many units have no rank, and so are in no comparison; leavers aside."""
         clusters = self._overview(self.season)
         return sum(not (row.rank or row.left_on) for cluster in clusters for row in cluster.rows)
 
@@ -102,12 +119,12 @@ class ReportBasis:
         ledger, position = self._ledger, self._cut.position
         register = award_register(ledger, self.season, as_of=position, valid_on=self.valid_on)
         counts: dict[tuple[str | None, str, str], Counter[str]] = defaultdict(Counter)
-        for award in (
-            award for award in register.awards if award.status != "PREPARED" and not award.dropped
-        ):
-            counts[award.cluster, award.level, award.level_name][award.status] += 1
+        for award in register.awards:
+            # `dropped` is set on a nomination that ended without any decision.
+            if award.status != "PREPARED" and not award.dropped:
+                counts[award.cluster, award.level, award.level_name][award.status] += 1
         order = [rule.code for rule in ledger.regulations.by_id(register.regulation).awards]
-        order += sorted({level for _, level, _ in counts})
+        order += sorted({level for _, level, _ in counts})  # levels that it lacks come last
         rows = [
             ClusterAwards(
                 cluster=cluster,
@@ -123,20 +140,26 @@ class ReportBasis:
         return sorted(rows, key=lambda row: (row.cluster or "", order.index(row.level)))
 
     def losses(self) -> list[CriterionLoss]:
-        """Return what was lost on each criterion."""
-        sets = self._read.streams(CriteriaSet.stream_prefix(self.season))
+        """Return the points that each cluster's units lost on each criterion."""
+        sets = self._reckoning.streams(CriteriaSet.stream_prefix(self.season))
         clusters = sorted({CriteriaSet.part(stream, "cluster") for stream in sets})
-        return [row for c in clusters for row in losses(self._read, self.season, c, self._name(c))]
+        return [
+            row
+            for cluster in clusters
+            for row in criterion_losses(self._reckoning, self.season, cluster, self._name(cluster))
+        ]
 
     def disagreements(self) -> list[DisagreementCourse]:
         """Return the disagreements in the order in which they were raised."""
         ledger, cut = self._ledger, self._cut
         answer = disputes(ledger, self.season, as_of=cut.position, valid_on=self.valid_on)
-        states = self._read.states(Dispute, self.season)
-        until = ledger.day_asked(self._asked, self.valid_on)
+        states = self._reckoning.states(Dispute, self.season)
+        until = ledger.day_asked(self._as_of, self.valid_on)
         rows = []
         for row in answer.disputes:
-            ending, ended_on, *_ = ending_of(self._read, states[row.dispute])
+            ending = ending_of(self._reckoning, states[row.dispute])
+            last_day = ending.on or until  # an open one is counted up to the day asked about
+            declined_note = self.names.replace_codes(row.declined_suffix)
             rows.append(
                 DisagreementCourse(
                     code=row.dispute,
@@ -144,11 +167,11 @@ class ReportBasis:
                     cluster_name=self._name(row.cluster),
                     raised_by=row.raised_by,
                     raised_by_name=self.names.get(row.raised_by, row.raised_by),
-                    ending=ending,
-                    ending_name=ENDINGS[ending] + self.names.within(row.but_declined),
+                    ending=ending.code,
+                    ending_name=ENDINGS[ending.code] + declined_note,
                     raised_on=row.raised_on,
-                    ended_on=ended_on,
-                    days=max(((ended_on or until) - row.raised_on).days, 0),
+                    ended_on=ending.on,
+                    days=max((last_day - row.raised_on).days, 0),
                 )
             )
         return sorted(rows, key=lambda row: (row.raised_on, row.code))

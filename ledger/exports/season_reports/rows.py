@@ -1,4 +1,9 @@
-"""The rows of each report. A field is a column, and its `Called` the heading in a workbook."""
+"""The rows of each season report. A field is a column; its `Called` is the workbook heading.
+
+Units compete for a season within a cluster. Each has a scorecard ("card") with one "line" for each
+criterion. `out_of` is the card's scale, and `percent` the points as a share of it. `lost` is what a
+line falls short of its maximum, or else its deduction.
+"""
 
 from dataclasses import dataclass
 from datetime import date

@@ -1,4 +1,8 @@
-"""Compare a season with the previous one, using each total's unrounded share of its maximum."""
+"""Compare a season with the previous one, using each total's unrounded share of its maximum.
+
+A unit's `figure` is its total points, and `out_of` or `scale` the maximum. A total is
+`provisional` until the council's layer of points is complete.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -6,7 +10,7 @@ from decimal import ROUND_HALF_UP, Decimal
 
 from ledger.exports.season_reports.rows import ClusterYears, UnitYears
 from ledger.kernel.values import SCALE
-from ledger.questions.scoring.season_overview import ClusterOverview, is_past
+from ledger.questions.scoring.season_overview import ClusterOverview, has_completed_layer
 from ledger.rulebook.eligibility import per_cent
 
 _HUNDRED = Decimal(100)
@@ -38,7 +42,7 @@ def ranked_units(clusters: Iterable[ClusterOverview], names: Mapping[str, str]) 
                     points=round_points(row.figure),
                     out_of=round_points(scale),
                     percent=per_cent(row.figure, scale),
-                    provisional=not is_past(row, "COUNCIL"),
+                    provisional=not has_completed_layer(row, "COUNCIL"),
                 )
             )
     return units
@@ -67,7 +71,9 @@ def _with_previous(now: UnitYears, previous: UnitYears) -> UnitYears:
     )
 
 
-def means(units: Sequence[UnitYears], cluster: str | None, name: str | None) -> ClusterYears:
+def cluster_means(
+    units: Sequence[UnitYears], cluster: str | None, name: str | None
+) -> ClusterYears:
     """Return the units' means. The change counts only units that were ranked in both seasons."""
     shares = [row.points / row.out_of for row in units]
     pairs = [

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
-from ledger.aggregates.dispute.hearing import COLLECTIVE
+from ledger.aggregates.dispute.hearing import DISPUTE_CLAUSE
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.questions.working_year.season_duties import LATENESS, SeasonDuties
@@ -19,14 +19,14 @@ COLUMNS = (
 def sheet_of_duties(
     answer: SeasonDuties, names: Mapping[str, str], rules: Regulation | None = None
 ) -> Tab:
-    """Return what the page of late and missing duties shows."""
+    """Return a sheet of the late and missing duties, followed by the unresolved disputes."""
     return Tab("Việc quá hạn", COLUMNS, _rows(answer, names, rules or regulation()))
 
 
 def _rows(
     answer: SeasonDuties, names: Mapping[str, str], rules: Regulation
 ) -> Iterator[tuple[Cell, ...]]:
-    cite = rules.cite if rules.is_shipped else rules.cited
+    cite = rules.cite if rules.is_shipped else rules.citation
     for duty in answer.duties:
         for unit in duty.units or (None,):
             yield (
@@ -41,5 +41,5 @@ def _rows(
             f"ý kiến khác nhau {row.dispute} chưa giải quyết xong", row.next_step, row.due,
             None, row.turn.role_name if row.turn else None,
             names.get(row.cluster, row.cluster) if row.cluster else None,
-            names.get(unit, unit), unit, cite(COLLECTIVE), None,
+            names.get(unit, unit), unit, cite(DISPUTE_CLAUSE), None,
         )  # fmt: skip

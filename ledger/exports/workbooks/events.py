@@ -9,7 +9,7 @@ from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.questions.inspecting.event_list import EventList
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.plain_words import as_nominated
+from ledger.questions.plain_words import nomination_sentence
 from ledger.rulebook.unitemised import code_shown
 
 COLUMNS = (
@@ -32,7 +32,7 @@ def sheet_of_events(
 
     `clauses` maps event positions to citations, shown in place of the stored clause ids.
     """
-    return Tab("Các việc đã ghi", COLUMNS, _rows(answer, names, clauses), kept=1)
+    return Tab("Các việc đã ghi", COLUMNS, _rows(answer, names, clauses), frozen_columns=1)
 
 
 def _rows(
@@ -40,7 +40,11 @@ def _rows(
 ) -> Iterator[tuple[Cell, ...]]:
     for event in answer.events:
         papers = [document.printed for document in event.documents]
-        first = (event.position, event.on, names.within(as_nominated(event), event.on, papers))
+        first = (
+            event.position,
+            event.on,
+            names.replace_codes(nomination_sentence(event), event.on, papers),
+        )
         units = (
             "; ".join(names.on(unit, event.on) for unit in event.units),
             "; ".join(event.units),
@@ -59,7 +63,7 @@ def _rows(
             event.voided_by,
             event.on_behalf_of and names.on(event.on_behalf_of, event.on),
             event.represented_name,
-            names.within("; ".join(corrections)) or None,
+            names.replace_codes("; ".join(corrections)) or None,
             " ".join(o.words(names) for o in answer.contested if event.position in o.events)
             or None,
         )

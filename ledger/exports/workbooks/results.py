@@ -11,28 +11,29 @@ from datetime import date
 from typing import NamedTuple
 
 from ledger.aggregates.award import Award
-from ledger.exports.workbooks.book import Cell, Drawn
+from ledger.exports.workbooks.book import Cell, Drawable
 from ledger.exports.workbooks.criteria_table import CriteriaTable
 from ledger.exports.workbooks.sheet import Tab, TabColumn, workbook
 from ledger.exports.workbooks.signal_rows import sheet_of_signals
 from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Cut
-from ledger.kernel.values import viet, viet_day, viet_moment
+from ledger.kernel.values import upper_first, viet, viet_day, viet_moment
 from ledger.ledger import Ledger
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import CutTold, Moment, ObjectionView
-from ledger.questions.awarding.award_register import AwardRegister, AwardTold, award_register
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_views import AwardRegister, AwardTold
 from ledger.questions.awarding.eligibility import eligibilities, verdict_words
 from ledger.questions.inspecting.attribution import attribution, objections_at
-from ledger.questions.inspecting.corrected import corrected_figures
-from ledger.questions.inspecting.log_root import made_from
+from ledger.questions.inspecting.corrections import corrected_figures
+from ledger.questions.inspecting.log_root import provenance_line
 from ledger.questions.organising.clauses import event_clauses
 from ledger.questions.organising.directory import (
     NamesView,
     names_in_season,
-    season_called,
+    season_name_for_documents,
     short_name,
 )
 from ledger.questions.scoring.card_results import CardResult, PointsChange, card_results
@@ -64,10 +65,10 @@ REGISTER = (
 )  # fmt: skip
 
 
-class Results(NamedTuple):
+class ResultsWorkbook(NamedTuple):
     """A workbook's sheets, their point in time, and the footer that names their source data."""
 
-    sheets: tuple[Drawn, ...]
+    sheets: tuple[Drawable, ...]
     as_of: CutTold
     made_from: str
 
@@ -78,36 +79,36 @@ class Results(NamedTuple):
 
 def season_results(
     ledger: Ledger, season: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> Results:
+) -> ResultsWorkbook:
     """Return the results of all clusters. Raises Unknown if the season did not exist by then."""
     return _results(ledger, season, None, as_of, valid_on)
 
 
 def cluster_results(
     ledger: Ledger, season: str, cluster: str, *, as_of: Moment = None, valid_on: date | None = None
-) -> Results:
+) -> ResultsWorkbook:
     """Return a cluster's results. Raises Unknown if the season or cluster did not exist yet."""
     return _results(ledger, season, cluster, as_of, valid_on)
 
 
 def _results(
     ledger: Ledger, season: str, cluster: str | None, as_of: Moment, valid_on: date | None
-) -> Results:
+) -> ResultsWorkbook:
     ledger.expect_verified()
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
-    ledger.kept.expect_complete(recount_for=register.as_of)
+    ledger.cache.expect_complete(recount_for=register.as_of)
     position = register.as_of.position
     clusters = [cluster] if cluster is not None else _clusters(ledger, season, position)
     rankings = [standings(ledger, season, c, as_of=position, valid_on=valid_on) for c in clusters]
     units = list(dict.fromkeys(row.unit for ranking in rankings for row in ranking.rows))
     cluster_data = _ClusterData(
-        season_called(ledger, season),
+        season_name_for_documents(ledger, season),
         tuple(rankings),
         card_results(ledger, season, units, as_of=position, valid_on=valid_on),
         names_in_season(ledger, season, position, valid_on),
         _as_of_sentence(register, valid_on),
         ledger.regulations.by_id(register.regulation),
-        whole=cluster is None,
+        is_whole_season=cluster is None,
     )
     staying = [row.unit for ranking in rankings for row in ranking.rows if not row.left_on]
     verdicts = {
@@ -115,28 +116,34 @@ def _results(
         for case in eligibilities(ledger, season, staying, as_of=position, valid_on=valid_on)
         for verdict in case.verdicts
     }
-    correction_notes = defaultdict(list)
-    for step, note in corrected_figures(
-        ledger, season, Cut(position, valid_on), cluster_data.names
-    ):
-        for unit in units_of(step):
-            correction_notes[unit, Award.owns(step.stream)].append(note)
-    cluster_data = cluster_data._replace(corrected=correction_notes)
-    sheets: list[Drawn] = [
+    cut = Cut(position, valid_on)
+    score_notes: dict[str, list[str]] = defaultdict(list)
+    award_notes: dict[str, list[str]] = defaultdict(list)
+    for event, note in corrected_figures(ledger, season, cut, cluster_data.names):
+        notes_by_unit = award_notes if Award.owns(event.stream) else score_notes
+        for unit in units_of(event):
+            notes_by_unit[unit].append(note)
+    cluster_data = cluster_data._replace(score_notes=score_notes, award_notes=award_notes)
+    sheets: list[Drawable] = [
         cluster_data.standings(verdicts, cluster_data.rules),
         *cluster_data.tables(),
-        cluster_data.changes(ledger, objections_at(ledger, Cut(position, valid_on))),
+        cluster_data.changes(ledger, objections_at(ledger, cut)),
         cluster_data.awards(register),
     ]
-    if cluster_data.whole:
+    if cluster_data.is_whole_season:
         season_signals = signals(ledger, season, as_of=position, valid_on=valid_on)
         sheets.append(
             sheet_of_signals(
-                season_signals, cluster_data.names, cluster_data.year, cluster_data.shown
+                season_signals,
+                cluster_data.names,
+                cluster_data.season_name,
+                cluster_data.as_of_text,
             )
         )
-    proof = made_from(ledger, position, register.as_of.recorded_at, valid_on, cluster_data.rules)
-    return Results(tuple(sheets), register.as_of, proof)
+    proof = provenance_line(
+        ledger, position, register.as_of.recorded_at, valid_on, cluster_data.rules
+    )
+    return ResultsWorkbook(tuple(sheets), register.as_of, proof)
 
 
 def _clusters(ledger: Ledger, season: str, position: int) -> list[str]:
@@ -145,7 +152,7 @@ def _clusters(ledger: Ledger, season: str, position: int) -> list[str]:
 
 
 def _as_of_sentence(register: AwardRegister, valid_on: date | None) -> str:
-    """Return as of when the figures are."""
+    """Return the subtitle's sentence that states the figures' point in time."""
     until = f"các việc đến hết ngày {viet_day(valid_on)}, " if valid_on else ""
     point = register.as_of
     recorded = viet_moment(point.recorded_at)
@@ -155,16 +162,17 @@ def _as_of_sentence(register: AwardRegister, valid_on: date | None) -> str:
 class _ClusterData(NamedTuple):
     """The query results for some clusters, from which each sheet is made."""
 
-    year: str
-    ranked: tuple[Standings, ...]
+    season_name: str
+    rankings: tuple[Standings, ...]
     cards: Mapping[str, CardResult]
     names: NamesView
-    shown: str
+    as_of_text: str
     rules: Regulation
-    whole: bool
+    is_whole_season: bool
     """All clusters of the season: then every table says which cluster a row is about."""
-    corrected: Mapping[tuple[str, bool], Sequence[str]] = {}
-    """Notes on corrections, keyed by (unit, True) for its awards and (unit, False) for the rest."""
+    award_notes: Mapping[str, Sequence[str]] = {}
+    """By unit, the notes on corrections of its awards; `score_notes` has those on all else."""
+    score_notes: Mapping[str, Sequence[str]] = {}
 
     def _sheet(
         self,
@@ -179,10 +187,12 @@ class _ClusterData(NamedTuple):
         are frozen.
         """
         frozen_count = [column.name for column in columns].index("Đơn vị") + 1
-        title = f"{title} {self.year.upper()}"
-        if self.whole:
-            return Tab(name, (CLUSTER, *columns), list(rows), title, self.shown, frozen_count + 1)
-        subtitle = f"{self.ranked[0].name}. {self.shown}"
+        title = f"{title} {self.season_name.upper()}"
+        if self.is_whole_season:
+            return Tab(
+                name, (CLUSTER, *columns), list(rows), title, self.as_of_text, frozen_count + 1
+            )
+        subtitle = f"{self.rankings[0].name}. {self.as_of_text}"
         return Tab(name, columns, [row[1:] for row in rows], title, subtitle, frozen_count)
 
     def standings(self, verdicts: Mapping[tuple[str, str], str], rules: Regulation) -> Tab:
@@ -196,7 +206,9 @@ class _ClusterData(NamedTuple):
             *([TabColumn("Xếp loại", 24)] if rules.grades else []), *award_columns,
             TabColumn("Sự kiện số", 8),
         )  # fmt: skip
-        return self._sheet("Xếp hạng", "XẾP HẠNG THI ĐUA", columns, self._places(verdicts, rules))
+        return self._sheet(
+            "Xếp hạng", "XẾP HẠNG THI ĐUA", columns, self._standing_rows(verdicts, rules)
+        )
 
     def _layers(self) -> dict[str, str]:
         """Return the names of the layers of figures that have a column, by code."""
@@ -205,21 +217,21 @@ class _ClusterData(NamedTuple):
             self.rules.scoring, has_review=any(c.layer == "REVIEW" for c in changes)
         )
 
-    def _places(
+    def _standing_rows(
         self, verdicts: Mapping[tuple[str, str], str], rules: Regulation
     ) -> Iterator[tuple[Cell, ...]]:
         """Yield each unit's row of the standings sheet."""
         layers = layer_names(rules.scoring)
         stages = stages_under(rules)
         figures = [LAYER_FIELDS[layer] for layer in self._layers()]
-        for cluster in self.ranked:
+        for cluster in self.rankings:
             for row in cluster.rows:
-                notes = _capital(_note(row)), *self.corrected.get((row.unit, False), ())
+                notes = upper_first(_note(row)), *self.score_notes.get(row.unit, ())
                 yield (
                     cluster.name, row.rank, self.names.get(row.unit, row.unit), row.unit,
                     *(getattr(row, figure) for figure in figures), row.figure,
                     layers.get(row.layer or "", ""),
-                    _capital(stages.get(row.stage, row.stage)), "\n".join(filter(None, notes)),
+                    upper_first(stages.get(row.stage, row.stage)), "\n".join(filter(None, notes)),
                     *([row.grade.says if row.grade else None] if rules.grades else []),
                     *(verdicts.get((row.unit, level)) for level in rules.requestable),
                     row.position,
@@ -227,37 +239,39 @@ class _ClusterData(NamedTuple):
 
     def tables(self) -> Iterator[CriteriaTable]:
         """Yield the points by criterion: a table for each set of criteria, as units are scored."""
-        for cluster in self.ranked:
+        for cluster in self.rankings:
             units = sorted(row.unit for row in cluster.rows if row.unit in self.cards)
             cards = [(self.names.get(unit, unit), self.cards[unit]) for unit in units]
             tables = _by_criteria([(name, card) for name, card in cards if card.card.lines])
             for table_cards in tables:
-                first = table_cards[0][1].card
-                name = _on_a_tab(cluster.name) if self.whole else "Điểm theo tiêu chí"
+                _, first_result = table_cards[0]
+                first_card = first_result.card
+                name = _tab_name(cluster.name) if self.is_whole_season else "Điểm theo tiêu chí"
                 subtitle = cluster.name
-                if len(tables) > 1:
-                    group = str(first.criteria).rpartition("/")[2]
+                if len(tables) > 1:  # tell them apart by group of units and version of the criteria
+                    group = str(first_card.criteria).rpartition("/")[2]  # the end of a stream id
+                    version = first_card.criteria_version
                     name += f" {group}"
-                    subtitle += f", nhóm {group}, tiêu chí ban hành lần {first.criteria_version}"
-                title = f"ĐIỂM THEO TIÊU CHÍ {self.year.upper()}"
+                    subtitle += f", nhóm {group}, tiêu chí ban hành lần {version}"
+                title = f"ĐIỂM THEO TIÊU CHÍ {self.season_name.upper()}"
                 yield CriteriaTable(
-                    name, title, f"{subtitle}. {self.shown}", table_cards, self._layers()
+                    name, title, f"{subtitle}. {self.as_of_text}", table_cards, self._layers()
                 )
 
     def changes(self, ledger: Ledger, objections: Sequence[ObjectionView]) -> Tab:
         """Return every change of points after the self-scores, in the order of the days."""
-        entries: list[tuple[PointsChange, str, str]] = []
-        for cluster in self.ranked:
+        entries: list[tuple[PointsChange, str, str]] = []  # (change, cluster's name, unit)
+        for cluster in self.rankings:
             for row in cluster.rows:
                 if row.unit in self.cards:
                     changes = self.cards[row.unit].changes
                     entries += ((change, cluster.name, row.unit) for change in changes)
         entries.sort(key=lambda entry: (entry[0].event.on, entry[0].event.order))
         clauses = event_clauses(ledger, [change.event for change, _, _ in entries])
-        rows = (self._change(*entry, clauses, objections) for entry in entries)
+        rows = (self._change_row(*entry, clauses, objections) for entry in entries)
         return self._sheet("Điều chỉnh", "ĐIỂM THAY ĐỔI SAU KHI TỰ CHẤM", CHANGES, rows)
 
-    def _change(
+    def _change_row(
         self,
         change: PointsChange,
         cluster: str,
@@ -268,7 +282,8 @@ class _ClusterData(NamedTuple):
         event = change.event
         criteria = names_of_lines(self.cards[unit].card.lines)
         name = criteria.get(change.criterion)
-        name = f"{name}: giữ nguyên" if change.restates else name
+        if change.restates:  # it only keeps a group's stated subtotal as it was
+            name = f"{name}: giữ nguyên"  # "unchanged"
         author = self.names.on(event.author.body, event.on)
         author += str(attribution(event, self.names.get(event.on_behalf_of or ""), objections))
         return (
@@ -283,21 +298,25 @@ class _ClusterData(NamedTuple):
 
     def awards(self, register: AwardRegister) -> Tab:
         """Return the awards, with the decision on each, and what contradicts the rules."""
-        names = {cluster.cluster: cluster.name for cluster in self.ranked}
-        awards = [award for award in register.awards if self.whole or award.cluster in names]
+        names = {cluster.cluster: cluster.name for cluster in self.rankings}
+        awards = [
+            award for award in register.awards if self.is_whole_season or award.cluster in names
+        ]
         awards.sort(key=lambda award: (award.cluster or "", self.names.get(award.unit, award.unit)))
         rows = (self._award_row(award, names.get(award.cluster or "")) for award in awards)
         return self._sheet("Khen thưởng", "KHEN THƯỞNG", REGISTER, rows)
 
     def _award_row(self, award: AwardTold, cluster_name: str | None) -> tuple[Cell, ...]:
         remarks = [f"Khi xét, {award.corrected.says}"] if award.corrected else []
-        remarks += (self.names.within(fault.says, award.decided_on) for fault in award.faults)
-        remarks += self.corrected.get((award.unit, True), ())
+        remarks += (
+            self.names.replace_codes(fault.says, award.decided_on) for fault in award.faults
+        )
+        remarks += self.award_notes.get(award.unit, ())
         return (
             cluster_name,
             self.names.get(award.unit, award.unit),
             award.level_name,
-            _capital(award.status_says),
+            upper_first(award.status_says),
             award.decision.printed if award.decision else None,
             (award.decision and award.decision.date) or award.decided_on,
             award.points_then,
@@ -334,17 +353,13 @@ def _by_criteria(cards: Sequence[tuple[str, CardResult]]) -> list[list[tuple[str
     return [table_cards for _, table_cards in tables]
 
 
-def _on_a_tab(cluster: str) -> str:
+def _tab_name(cluster: str) -> str:
     """Return the name of a cluster as short as the tab of a sheet needs it.
 
-    >>> _on_a_tab("Cụm thi đua số 1, các phường Mẫu")
+    >>> _tab_name("Cụm thi đua số 1, các phường Mẫu")
     'Cụm số 1'
     """
     return short_name(cluster).replace(" thi đua", "", 1)
-
-
-def _capital(text: str) -> str:
-    return text[:1].upper() + text[1:]
 
 
 def _note(row: Standing) -> str:

@@ -2,7 +2,7 @@
 
 Only the entry cells are unlocked, and they validate input as the criteria set does. A "leaf"
 is a criterion with its own points. If it has a `rule`, the unit enters a measured result or
-picks a level, and the points are computed. A hidden sheet ("marks") names the unit, season
+picks a level, and the points are computed. A hidden sheet names the unit, season
 and criteria, for `ledger.tables.scores.printed_forms` to read.
 """
 
@@ -18,26 +18,26 @@ from ledger.exports.workbooks.book import (
     GREY,
     HEAD_GREY,
     PAGE_HEIGHT,
-    POINTS,
+    POINTS_FORMAT,
     Book,
-    Wrapped,
-    cells_in,
+    WrappedText,
+    cell_ranges,
     set_height,
     short_points,
 )
 from ledger.exports.workbooks.rule_formulas import points_formula, total_formula
 from ledger.kernel.refusals import Refused
-from ledger.kernel.values import typed_number, viet, viet_day, with_point
+from ledger.kernel.values import typed_number, viet, viet_day, with_decimal_point
 from ledger.ledger import Ledger
-from ledger.questions.organising.directory import names_in_season, season_called
+from ledger.questions.organising.directory import names_in_season, season_name_for_documents
 from ledger.questions.scoring.unit_criteria import UnitCriteria, unit_criteria
 from ledger.questions.working_year.calendar import calendar
 from ledger.rulebook.formulas import (
     FAILED,
     PASSED,
     Counted,
+    FormulaInput,
     Lookup,
-    Measured,
     PassFail,
     Quantitative,
     Rule,
@@ -45,25 +45,25 @@ from ledger.rulebook.formulas import (
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import SHIPPED_SCALE, codes_under
 from ledger.tables.scores import self_scores
-from ledger.tables.scores.printed_forms import MARKS
+from ledger.tables.scores.printed_forms import HIDDEN_SHEET_NAME
 
-HEAD = 5
+HEADING_ROW = 5
 """The row of the headings; above them are title, unit, help, and how much is missing."""
-_OPEN = "#FFF9D6"
+_INPUT_COLOUR = "#FFF9D6"
 _HELP = (
     "Chỉ điền ô nền vàng. Không có điểm thì ghi 0; điểm thưởng, điểm trừ để trống là không có. "
     "Điểm trừ ghi số âm. Nhiều văn bản thì ngăn bằng dấu chấm phẩy. Điền xong thì lưu lại, rồi nạp "
     "tệp này ở trang «Tự chấm điểm» của đơn vị."
 )
-_CODE, _NAME, _MOST, _RESULT, _POINTS, _EVIDENCE, _NOTE = range(7)
+_CODE, _NAME, _MAXIMUM, _RESULT, _POINTS, _EVIDENCE, _NOTE = range(7)
 _HEADINGS = (
-    "Mục", "Tiêu chí", self_scores.MAXIMUM[0], self_scores.ACHIEVED[0], self_scores.POINTS[0],
-    self_scores.EVIDENCE[0], self_scores.NOTE[0],
+    "Mục", "Tiêu chí", self_scores.MAXIMUM_HEADINGS[0], self_scores.ACHIEVED_HEADINGS[0],
+    self_scores.POINTS_HEADINGS[0], self_scores.EVIDENCE_HEADINGS[0], self_scores.NOTE_HEADINGS[0],
 )  # fmt: skip
 _WIDTHS = (7.0, 40.0, 8.0, 17.0, 10.0, 31.0, 20.0)
 _WITHOUT_RESULT = (7.0, 40.0, 8.0, 0.0, 10.0, 41.0, 27.0)
 _PASS = {PASSED: "Đạt", FAILED: "Không đạt"}
-_LONGEST_TITLE, _LONGEST_SAYING = 32, 255
+_LONGEST_TITLE, _LONGEST_MESSAGE = 32, 255
 """The longest title and message, in characters, that a cell's validation hint can have."""
 
 
@@ -90,7 +90,7 @@ class SelfScoreForm(NamedTuple):
 
     def draw(self, book: Book) -> None:
         """Add the form and its hidden sheet to a workbook."""
-        _Drawing(self, book).draw()
+        _FormWriter(self, book).draw()
 
 
 def self_score_form(
@@ -107,25 +107,29 @@ def self_score_form(
         cluster_name=names.get(criteria.cluster, criteria.cluster),
         due=due[0] if due else None,
         entries=entries or {},
-        year=season_called(ledger, season),
+        year=season_name_for_documents(ledger, season),
     )
 
 
-class _Drawing:
+class _FormWriter:
     """One form while it is drawn."""
 
     def __init__(self, form: SelfScoreForm, book: Book) -> None:
         self.form, self.book = form, book
-        criteria_set = form.criteria.issued
+        criteria_set = form.criteria.criteria_set
         self.summing = criteria_set.summing(form.criteria.unit)
         self.leaves = self.summing.leaves
-        self.criteria = [*_applying(criteria_set.sets[criteria_set.latest].criteria, self.leaves)]
-        self.rows = {c.code: HEAD + 1 + n for n, c in enumerate(self.criteria)}
+        self.criteria = [
+            *_applicable_criteria(
+                criteria_set.sets[criteria_set.latest_version].criteria, self.leaves
+            )
+        ]
+        self.rows = {c.code: HEADING_ROW + 1 + n for n, c in enumerate(self.criteria)}
         has_formulas = any(leaf.rule for leaf in self.leaves.values())
         self.widths = _WIDTHS if has_formulas else _WITHOUT_RESULT
-        self.page = book.sheet("Tự chấm")
-        self.marks = book.sheet(MARKS)
-        self.marked = 0
+        self.page = book.add_sheet("Tự chấm")
+        self.metadata_sheet = book.add_sheet(HIDDEN_SHEET_NAME)
+        self.metadata_row_count = 0
         self.height = 0.0
 
     def draw(self) -> None:
@@ -134,16 +138,16 @@ class _Drawing:
             self.page.set_column(
                 column, column, width or None, None, {} if width else {"hidden": True}
             )
-        self._mark()
-        self._top()
+        self._write_metadata()
+        self._write_header()
         for criterion in self.criteria:
             if leaf := self.leaves.get(criterion.code):
-                self._leaf(criterion, leaf)
+                self._write_leaf(criterion, leaf)
             else:
-                self._heading(criterion)
-        last = self._bottom(HEAD + 1 + len(self.criteria))
-        self.page.freeze_panes(HEAD + 1, _MOST)
-        self.page.repeat_rows(HEAD)
+                self._write_heading(criterion)
+        last = self._write_footer(HEADING_ROW + 1 + len(self.criteria))
+        self.page.freeze_panes(HEADING_ROW + 1, _MAXIMUM)
+        self.page.repeat_rows(HEADING_ROW)
         self.page.set_landscape()
         self.page.center_horizontally()
         self.page.fit_to_pages(1, max(1, int(self.height / PAGE_HEIGHT + 0.4)))
@@ -152,31 +156,33 @@ class _Drawing:
 
     # Above the criteria, and below them
 
-    def _top(self) -> None:
+    def _write_header(self) -> None:
         form, page = self.form, self.page
         due = f". Hạn gửi: hết ngày {viet_day(form.due)}" if form.due else ""
         year = form.year or f"năm {form.criteria.season}"
         title = f"PHIẾU TỰ CHẤM ĐIỂM THI ĐUA {year.upper()}"
-        self._across(0, title, bold=True, font_size=14)
-        self._across(1, f"{form.unit_name}, {form.cluster_name}{due}")
-        self._across(2, _HELP, italic=True)
+        self._write_full_width(0, title, bold=True, font_size=14)
+        self._write_full_width(1, f"{form.unit_name}, {form.cluster_name}{due}")
+        self._write_full_width(2, _HELP, italic=True)
         page.set_row(0, 24)
-        self.height += 60 + set_height(page, 2, [Wrapped(_HELP, sum(self.widths))])
-        self._missing(3)
+        self.height += 60 + set_height(page, 2, [WrappedText(_HELP, sum(self.widths))])
+        self._write_missing_count(3)
         page.set_row(4, 6)
         for column, heading in enumerate(_HEADINGS):
             self.book.write(
-                page, HEAD, column, heading, bold=True, align="center", bg_color=HEAD_GREY
+                page, HEADING_ROW, column, heading, bold=True, align="center", bg_color=HEAD_GREY
             )
         texts = zip(_HEADINGS, self.widths, strict=True)
-        self.height += set_height(page, HEAD, [Wrapped(h, w, bold=True) for h, w in texts if w])
+        self.height += set_height(
+            page, HEADING_ROW, [WrappedText(h, w, bold=True) for h, w in texts if w]
+        )
 
-    def _across(self, row: int, text: str, **look: object) -> None:
-        cell_format = self.book.look(border=0, align="center", **look)
+    def _write_full_width(self, row: int, text: str, **look: object) -> None:
+        cell_format = self.book.cell_format(border=0, align="center", **look)
         self.page.merge_range(row, 0, row, _NOTE, "", cell_format)
         self.page.write_string(row, 0, text, cell_format)
 
-    def _missing(self, row: int) -> None:
+    def _write_missing_count(self, row: int) -> None:
         """Write a formula that shows how many required criteria are still blank."""
         required_columns = {
             code: _RESULT if leaf.rule else _POINTS
@@ -185,35 +191,32 @@ class _Drawing:
         }
         cells: list[str] = []
         for column in (_POINTS, _RESULT):
-            if rows := [
-                self.rows[code]
-                for code, entry_column in required_columns.items()
-                if entry_column == column
-            ]:
-                cells += cells_in(column, rows).split(",")
+            rows = [self.rows[code] for code, entry in required_columns.items() if entry == column]
+            if rows:
+                cells += cell_ranges(column, rows).split(",")
         blank = "+".join(f"COUNTBLANK({area})" for area in cells)
         all_scored = "Đã chấm đủ mọi tiêu chí"
         formula = f'=IF({blank}=0,"{all_scored}","Còn "&({blank})&" tiêu chí chưa chấm")'
         missing_count = sum(not self._prefilled_text(code) for code in required_columns)
-        self._across(row, "", bold=True)
-        look = self.book.look(border=0, align="center", bold=True)
+        self._write_full_width(row, "", bold=True)
+        look = self.book.cell_format(border=0, align="center", bold=True)
         says = f"Còn {missing_count} tiêu chí chưa chấm" if missing_count else all_scored
         self.page.write_formula(row, 0, formula, look, says)
-        red = self.book.look(border=0, font_color="#B00020")
+        red = self.book.cell_format(border=0, font_color="#B00020")
         rule = {"type": "text", "criteria": "begins with", "value": "Còn", "format": red}
         self.page.conditional_format(row, 0, row, 0, rule)
 
-    def _bottom(self, row: int) -> int:
+    def _write_footer(self, row: int) -> int:
         """Write the total and the places for signatures; return the last row."""
         center = {"bold": True, "align": "center"}
-        self.page.merge_range(row, 0, row, 1, "TỔNG CỘNG", self.book.look(**center))
-        self.book.write(self.page, row, _MOST, short_points(self.summing.scale.total), **center)
+        self.page.merge_range(row, 0, row, 1, "TỔNG CỘNG", self.book.cell_format(**center))
+        self.book.write(self.page, row, _MAXIMUM, short_points(self.summing.scale.total), **center)
         for column in (_RESULT, _EVIDENCE, _NOTE):
             self.book.write(self.page, row, column, None)
-        self._total(row)
+        self._write_total(row)
         self.page.set_row(row, 20)
-        bold = self.book.look(border=0, **center)
-        plain = self.book.look(border=0, italic=True, align="center")
+        bold = self.book.cell_format(border=0, **center)
+        plain = self.book.cell_format(border=0, italic=True, align="center")
         for first, last, title, instruction in (
             (_CODE, _NAME, "NGƯỜI LẬP PHIẾU", "(Ký, họ tên)"),
             (_POINTS, _NOTE, "THỦ TRƯỞNG ĐƠN VỊ", "(Ký, họ tên, đóng dấu)"),
@@ -224,49 +227,51 @@ class _Drawing:
         self.height += 130
         return row + 4
 
-    def _total(self, row: int) -> None:
+    def _write_total(self, row: int) -> None:
         """Write the total: a plain sum on the built-in scale, else with caps and rescaling."""
         if self.summing.scale == SHIPPED_SCALE:
-            self._sum(row, None, {"bold": True})
+            self._write_sum(row, None, {"bold": True})
             return
         formula = total_formula(self.summing, {c: self.rows[c] for c in self.leaves}, _POINTS)
         total = self.summing.total(
             {c: self._prefilled_points(c) or Decimal(0) for c in self.leaves}
         )
-        look = self.book.look(num_format=POINTS, bold=True)
+        look = self.book.cell_format(num_format=POINTS_FORMAT, bold=True)
         self.page.write_formula(row, _POINTS, f"={formula}", look, float(total))
 
-    def _sum(self, row: int, above: str | None, look: Mapping[str, object]) -> None:
+    def _write_sum(self, row: int, above: str | None, look: Mapping[str, object]) -> None:
         """Write the sum of the direct children of the heading `above`; None is the top level."""
         below = [self.rows[c.code] for c in self.criteria if c.parent == above]
-        cell_format = self.book.look(num_format=POINTS, **look)
-        formula = f"=SUM({cells_in(_POINTS, below)})"
+        cell_format = self.book.cell_format(num_format=POINTS_FORMAT, **look)
+        formula = f"=SUM({cell_ranges(_POINTS, below)})"
         self.page.write_formula(
             row, _POINTS, formula, cell_format, float(self._prefilled_sum(above))
         )
 
     # The criteria
 
-    def _heading(self, criterion: Criterion) -> None:
+    def _write_heading(self, criterion: Criterion) -> None:
         look = {"bold": True, "bg_color": GREY}
         row = self._write_criterion(criterion, criterion.cap or criterion.max, "", look)
         for column in (_RESULT, _EVIDENCE, _NOTE):
             self.book.write(self.page, row, column, None, **look)
-        self._sum(row, criterion.code, look)
+        self._write_sum(row, criterion.code, look)
 
-    def _leaf(self, criterion: Criterion, leaf: Leaf) -> None:
+    def _write_leaf(self, criterion: Criterion, leaf: Leaf) -> None:
         entry = self.form.entries.get(criterion.code, TypedLine())
         papers = "; ".join(entry.evidence)
         most = -leaf.max if leaf.type == "penalty" else leaf.max
         row = self._write_criterion(criterion, most, papers, {})
         if leaf.rule is None:
             self.book.write(self.page, row, _RESULT, None)
-            self._enter(row, _POINTS, self._prefilled_text(criterion.code), num_format=POINTS)
-            self._expect_points(row, criterion.code, leaf)
+            self._write_input(
+                row, _POINTS, self._prefilled_text(criterion.code), num_format=POINTS_FORMAT
+            )
+            self._validate_points(row, criterion.code, leaf)
         else:
-            self._result(row, criterion.code, leaf, leaf.rule)
+            self._write_result(row, criterion.code, leaf, leaf.rule)
         for column, text in ((_EVIDENCE, papers), (_NOTE, entry.note)):
-            self.book.write(self.page, row, column, text, locked=False, bg_color=_OPEN)
+            self.book.write(self.page, row, column, text, locked=False, bg_color=_INPUT_COLOUR)
 
     def _write_criterion(
         self, criterion: Criterion, most: Decimal | None, papers: str, look: Mapping[str, object]
@@ -275,66 +280,82 @@ class _Drawing:
         row = self.rows[criterion.code]
         self.book.write(self.page, row, _CODE, criterion.code, **look)
         self.book.write(self.page, row, _NAME, criterion.name, **look)
-        self.book.write(self.page, row, _MOST, short_points(most), align="center", **look)
-        texts = [Wrapped(criterion.name, self.widths[_NAME], "bold" in look)]
-        texts.append(Wrapped(papers, self.widths[_EVIDENCE]))
+        self.book.write(self.page, row, _MAXIMUM, short_points(most), align="center", **look)
+        texts = [WrappedText(criterion.name, self.widths[_NAME], "bold" in look)]
+        texts.append(WrappedText(papers, self.widths[_EVIDENCE]))
         self.height += set_height(self.page, row, texts, least=20)
         return row
 
     def _prefilled_text(self, code: str) -> str:
-        """Return what is filled in already as the points or the result of a criterion."""
+        """Return a criterion's prefilled points or result; its maximum if it has full marks."""
         leaf, entry = self.leaves[code], self.form.entries.get(code, TypedLine())
         if leaf.full_marks:
             return str(leaf.max)
         return entry.entered if leaf.rule else entry.points
 
-    def _enter(self, row: int, column: int, text: str, **look: object) -> None:
+    def _write_input(self, row: int, column: int, text: str, **look: object) -> None:
         """Write an open cell with what is filled in already, as a number where it is one."""
         number = typed_number(text)
         cell = text if number is None else number
-        self.book.write(self.page, row, column, cell, locked=False, bg_color=_OPEN, **look)
+        self.book.write(self.page, row, column, cell, locked=False, bg_color=_INPUT_COLOUR, **look)
 
-    def _expect_points(self, row: int, code: str, leaf: Leaf) -> None:
+    def _validate_points(self, row: int, code: str, leaf: Leaf) -> None:
         low, high = leaf.span()
         cell = xl_rowcol_to_cell(row, _POINTS)
         rule = f"=AND(ISNUMBER({cell}),{cell}>={low},{cell}<={high},ROUND({cell},2)={cell})"
         says = f"Số từ {viet(low)} đến {viet(high)}, có tối đa hai chữ số thập phân."
-        self._expect(row, _POINTS, code, says, {"validate": "custom", "value": rule})
+        self._add_validation(row, _POINTS, code, says, {"validate": "custom", "value": rule})
 
-    def _expect(self, row: int, column: int, code: str, says: str, rule: Mapping[str, str]) -> None:
+    def _add_validation(
+        self, row: int, column: int, code: str, says: str, rule: Mapping[str, str]
+    ) -> None:
         """Add validation to a cell, with `says` as its hint and its error message."""
         title = f"Mục {code}"[:_LONGEST_TITLE]
-        hint = {"input_title": title, "input_message": says[:_LONGEST_SAYING]}
-        error = {"error_title": title, "error_message": f"Chưa đúng. {says}"[:_LONGEST_SAYING]}
+        hint = {"input_title": title, "input_message": says[:_LONGEST_MESSAGE]}
+        error = {"error_title": title, "error_message": f"Chưa đúng. {says}"[:_LONGEST_MESSAGE]}
         self.page.data_validation(row, column, row, column, {**rule, **hint, **error})
 
-    def _result(self, row: int, code: str, leaf: Leaf, rule: Rule) -> None:
+    def _write_result(self, row: int, code: str, leaf: Leaf, rule: Rule) -> None:
         """Write the cell for a result, and the formula that gives its points."""
-        cell = xl_rowcol_to_cell(row, _RESULT)
-        text = self._prefilled_text(code)
+        formula: str | None
         if isinstance(rule, Lookup | PassFail):
-            first = self.marked + 1
-            words = self._levels(code, leaf, rule)
-            level_name = words.get(text, text)
-            self.book.write(self.page, row, _RESULT, level_name, locked=False, bg_color=_OPEN)
-            levels = {"validate": "list", "source": f"={MARKS}!$C${first}:$C${self.marked}"}
-            self._expect(row, _RESULT, code, "Chọn một mức trong danh sách.", levels)
-            table = f"{MARKS}!$C${first}:$E${self.marked}"
-            formula: str | None = f'=IF({cell}="","",VLOOKUP({cell},{table},3,FALSE))'
+            formula = self._write_level_choice(row, code, leaf, rule)
         else:
-            self._enter(row, _RESULT, text, num_format="General", align="center")
-            places = 0 if isinstance(rule, Counted) else 6
-            number = f"=AND(ISNUMBER({cell}),{cell}>=0,ROUND({cell},{places})={cell})"
-            says = self._result_hint(rule, leaf)
-            self._expect(row, _RESULT, code, says, {"validate": "custom", "value": number})
-            formula = points_formula(rule, leaf, cell, self.form.criteria.unit)
-        look = self.book.look(num_format=POINTS)
+            formula = self._write_number_input(row, code, leaf, rule)
+        look = self.book.cell_format(num_format=POINTS_FORMAT)
         if formula is None:
             self.page.write_blank(row, _POINTS, None, look)
         else:
             points = self._prefilled_points(code)
             cached_value = "" if points is None else float(points)
             self.page.write_formula(row, _POINTS, formula, look, cached_value)
+
+    def _write_level_choice(self, row: int, code: str, leaf: Leaf, rule: Lookup | PassFail) -> str:
+        """Write a drop-down list of levels; return the formula that looks up their points."""
+        cell = xl_rowcol_to_cell(row, _RESULT)
+        level_key = self._prefilled_text(code)
+        # The levels go on these rows of the hidden sheet: labels in column C, points in column E.
+        first_row = self.metadata_row_count + 1
+        labels = self._write_levels(code, leaf, rule)
+        last_row = self.metadata_row_count
+        label = labels.get(level_key, level_key)
+        self.book.write(self.page, row, _RESULT, label, locked=False, bg_color=_INPUT_COLOUR)
+        source = f"={HIDDEN_SHEET_NAME}!$C${first_row}:$C${last_row}"
+        levels = {"validate": "list", "source": source}
+        self._add_validation(row, _RESULT, code, "Chọn một mức trong danh sách.", levels)
+        table = f"{HIDDEN_SHEET_NAME}!$C${first_row}:$E${last_row}"
+        return f'=IF({cell}="","",VLOOKUP({cell},{table},3,FALSE))'
+
+    def _write_number_input(self, row: int, code: str, leaf: Leaf, rule: Rule) -> str | None:
+        """Write the cell for a count or measurement; return the formula for its points, if any."""
+        cell = xl_rowcol_to_cell(row, _RESULT)
+        text = self._prefilled_text(code)
+        self._write_input(row, _RESULT, text, num_format="General", align="center")
+        decimals = 0 if isinstance(rule, Counted) else 6
+        is_valid = f"=AND(ISNUMBER({cell}),{cell}>=0,ROUND({cell},{decimals})={cell})"
+        hint = self._result_hint(rule, leaf)
+        self._add_validation(row, _RESULT, code, hint, {"validate": "custom", "value": is_valid})
+        return points_formula(rule, leaf, cell, self.form.criteria.unit)
 
     def _result_hint(self, rule: Rule, leaf: Leaf) -> str:
         """Return what is to be typed as the result."""
@@ -346,9 +367,10 @@ class _Drawing:
             says += f" Chỉ tiêu: {target.replace('.', ',')}."
         if isinstance(rule, Quantitative) and rule.lower_is_better:
             says += " Càng thấp càng tốt."
-        if leaf.span()[1] > leaf.max:
-            says += f" Vượt chỉ tiêu được thưởng đến {viet(leaf.span()[1] - leaf.max)} điểm."
-        if leaf.compares:
+        _, highest_points = leaf.span()
+        if highest_points > leaf.max:  # exceeding the target earns a bonus
+            says += f" Vượt chỉ tiêu được thưởng đến {viet(highest_points - leaf.max)} điểm."
+        if leaf.is_against_leader:  # the points are computed later, against other units' results
             says += " Điểm được tính sau, so với các đơn vị khác."
         return says
 
@@ -357,13 +379,14 @@ class _Drawing:
         leaf, text = self.leaves[code], self._prefilled_text(code)
         if leaf.rule is None:
             return typed_number(text)
-        if leaf.compares or not text:
+        if leaf.is_against_leader or not text:
             return None
         try:
-            measurement = Measured(self.form.criteria.unit, with_point(text))
-            return leaf.resolve_points(code, None, measurement)[0]
-        except Refused:
+            measurement = FormulaInput(self.form.criteria.unit, with_decimal_point(text))
+            points, _ = leaf.resolve_points(code, points=None, measurement=measurement)
+        except Refused:  # what was typed is not a usable result
             return None
+        return points
 
     def _prefilled_sum(self, above: str | None) -> Decimal:
         """Return the sum below a heading, or of all criteria, as the form is filled in."""
@@ -373,21 +396,22 @@ class _Drawing:
 
     # The hidden sheet
 
-    def _mark(self) -> None:
+    def _write_metadata(self) -> None:
         """Write the season, unit and criteria version to the hidden sheet."""
         criteria = self.form.criteria
         for name, value in (
             ("season", criteria.season), ("cluster", criteria.cluster), ("unit", criteria.unit),
-            ("criteria", criteria.issued.stream), ("version", str(criteria.issued.latest)),
+            ("criteria", criteria.criteria_set.stream),
+            ("version", str(criteria.criteria_set.latest_version)),
             ("position", str(criteria.as_of.position)),
         ):  # fmt: skip
-            self.marks.write_string(self.marked, 0, name)
-            self.marks.write_string(self.marked, 1, value)
-            self.marked += 1
-        self.marks.very_hidden()
-        self.marks.protect()
+            self.metadata_sheet.write_string(self.metadata_row_count, 0, name)
+            self.metadata_sheet.write_string(self.metadata_row_count, 1, value)
+            self.metadata_row_count += 1
+        self.metadata_sheet.very_hidden()
+        self.metadata_sheet.protect()
 
-    def _levels(self, code: str, leaf: Leaf, rule: Lookup | PassFail) -> dict[str, str]:
+    def _write_levels(self, code: str, leaf: Leaf, rule: Lookup | PassFail) -> dict[str, str]:
         """Write a criterion's levels and points to the hidden sheet; return their labels by key."""
         low, high = leaf.span()
         worth = {PASSED: high, FAILED: low}
@@ -396,13 +420,15 @@ class _Drawing:
         words = {key: key if isinstance(rule, Lookup) else _PASS[key] for key in worth}
         for key, points in worth.items():
             for column, text in enumerate(("level", code, words[key], key)):
-                self.marks.write_string(self.marked, column, text)
-            self.marks.write_number(self.marked, 4, float(points))
-            self.marked += 1
+                self.metadata_sheet.write_string(self.metadata_row_count, column, text)
+            self.metadata_sheet.write_number(self.metadata_row_count, 4, float(points))
+            self.metadata_row_count += 1
         return words
 
 
-def _applying(criteria: Sequence[Criterion], leaves: Mapping[str, Leaf]) -> Iterator[Criterion]:
+def _applicable_criteria(
+    criteria: Sequence[Criterion], leaves: Mapping[str, Leaf]
+) -> Iterator[Criterion]:
     """Yield the criteria on which a unit is scored, with the headings above them."""
     parents = {criterion.code: criterion.parent for criterion in criteria}
     codes: set[str | None] = set()

@@ -6,11 +6,11 @@ from typing import NamedTuple
 
 from ledger.exports.workbooks.book import (
     HEAD_GREY,
-    TOP,
+    TITLE_ROWS,
     Book,
     Cell,
-    Drawn,
-    Wrapped,
+    Drawable,
+    WrappedText,
     print_on_a4,
     set_height,
 )
@@ -33,29 +33,29 @@ class TabColumn(NamedTuple):
 class Tab(NamedTuple):
     """A table with its name, columns and rows.
 
-    With a title it also says above the table what it is about. The first `kept` columns stay in
-    view, and are repeated where a table is printed over several pages.
+    A `title` and its `subtitle` are printed above the table. The first `frozen_columns` columns
+    stay in view, and are repeated where a table is printed over several pages.
     """
 
     name: str
     columns: Sequence[TabColumn]
     rows: Iterable[Sequence[Cell]]
     title: str = ""
-    about: str = ""
-    kept: int = 0
+    subtitle: str = ""
+    frozen_columns: int = 0
 
     def draw(self, book: Book) -> None:
         """Add the table to a workbook, with a header that stays in view, and filters."""
-        page = book.sheet(self.name)
-        head = TOP if self.title else 0
+        page = book.add_sheet(self.name)
+        head = TITLE_ROWS if self.title else 0
         if self.title:
-            book.title(page, self.title, self.about)
+            book.write_title(page, self.title, self.subtitle)
         for index, column in enumerate(self.columns):
             page.set_column(index, index, column.width)
             book.write(
                 page, head, index, column.name, bold=True, align="center", bg_color=HEAD_GREY
             )
-        set_height(page, head, [Wrapped(c.name, c.width - 2, bold=True) for c in self.columns])
+        set_height(page, head, [WrappedText(c.name, c.width - 2, bold=True) for c in self.columns])
         last = head
         for last, row in enumerate(self.rows, start=head + 1):
             for index, (column, cell) in enumerate(zip(self.columns, row, strict=True)):
@@ -65,15 +65,17 @@ class Tab(NamedTuple):
                     book.write(page, last, index, cell)
             texts = zip(self.columns, row, strict=True)
             set_height(
-                page, last, [Wrapped(t, c.width, c.bold) for c, t in texts if isinstance(t, str)]
+                page,
+                last,
+                [WrappedText(t, c.width, c.bold) for c, t in texts if isinstance(t, str)],
             )
-        page.freeze_panes(head + 1, self.kept)
+        page.freeze_panes(head + 1, self.frozen_columns)
         page.autofilter(head, 0, last, len(self.columns) - 1)
         page.repeat_rows(head)
-        print_on_a4(page, [column.width for column in self.columns], kept=self.kept)
+        print_on_a4(page, [column.width for column in self.columns], kept=self.frozen_columns)
 
 
-def workbook(sheets: Iterable[Drawn], as_of: CutTold | None = None, foot: str = "") -> bytes:
+def workbook(sheets: Iterable[Drawable], as_of: CutTold | None = None, foot: str = "") -> bytes:
     """Return the sheets as XLSX. The page footer is `foot`, or else describes `as_of`."""
     book = Book(as_of, foot)
     for sheet in sheets:

@@ -30,4 +30,11 @@ def sheet_of_signals(
         for rank, signal in enumerate(answer.signals, start=1)
     ]  # fmt: skip
     subtitle = f"Dấu hiệu chưa phải là kết luận vi phạm. {as_of_text}"
-    return Tab("Dấu hiệu", COLUMNS, rows, f"DẤU HIỆU CẦN KIỂM TRA {year.upper()}", subtitle, kept=2)
+    return Tab(
+        "Dấu hiệu",
+        COLUMNS,
+        rows,
+        f"DẤU HIỆU CẦN KIỂM TRA {year.upper()}",
+        subtitle,
+        frozen_columns=2,
+    )

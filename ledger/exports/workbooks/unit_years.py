@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from ledger.aggregates.results import FROM_PAPERS, RESULT_KINDS
+from ledger.aggregates.results import FROM_DOCUMENTS_NOTE, RESULT_KINDS
 from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn, workbook
 from ledger.kernel.values import DocumentRef, viet_day
@@ -46,7 +46,7 @@ def _result_label(result: YearResult) -> str:
     marks = {
         "đã hủy": result.cancelled,
         "cần xem xét lại": result.flagged,
-        FROM_PAPERS: result.from_paper,
+        FROM_DOCUMENTS_NOTE: result.from_paper,
     }
     remarks = "; ".join(says for says, applies in marks.items() if applies)
     return f"{name} ({remarks})" if remarks else str(name)

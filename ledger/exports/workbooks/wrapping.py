@@ -13,7 +13,7 @@ _BY_WIDTH = {
     722: "ADGHKNOQUVXYwĐ", 778: "&mƠƯ", 833: "%", 889: "M", 921: "@", 944: "W", 1000: "…",
 }  # fmt: skip
 _WIDTHS = {letter: width for width, letters in _BY_WIDTH.items() for letter in letters}
-_OTHERS = 500
+_DEFAULT_WIDTH = 500
 """The width of digits and of most small letters."""
 _BOLD = 1.07
 _PIXELS_A_CHARACTER, _MARGINS, _INDENT = 7, 5, 9
@@ -26,11 +26,13 @@ def column_points(characters: float) -> float:
     return (characters * _PIXELS_A_CHARACTER + _MARGINS) * _POINTS_A_PIXEL
 
 
-def lines_of(text: str, characters: float, size: float, *, bold: bool = False) -> int:
+def wrapped_line_count(text: str, characters: float, size: float, *, bold: bool = False) -> int:
     """Return how many lines a text takes in a column of so many characters.
 
-    >>> lines_of("Tiêu chí", 10, 11), lines_of("Quản lý đất đai, trật tự xây dựng", 20, 11)
-    (1, 2)
+    >>> wrapped_line_count("Tiêu chí", 10, 11)
+    1
+    >>> wrapped_line_count("Quản lý đất đai, trật tự xây dựng", 20, 11)
+    2
     """
     room = (characters * _PIXELS_A_CHARACTER - _INDENT) * _POINTS_A_PIXEL
     scale = size / 1000 * (_BOLD if bold else 1)
@@ -55,7 +57,7 @@ def _lines(text: str, room: float, scale: float) -> int:
 @lru_cache(maxsize=8_192)
 def _width(word: str) -> int:
     bare = (
-        _WIDTHS.get(letter) or _WIDTHS.get(unicodedata.normalize("NFD", letter)[0], _OTHERS)
+        _WIDTHS.get(letter) or _WIDTHS.get(unicodedata.normalize("NFD", letter)[0], _DEFAULT_WIDTH)
         for letter in word
     )
     return sum(bare)

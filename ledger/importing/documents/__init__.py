@@ -15,14 +15,14 @@ was done on an assumed day is neither in time nor late.
 """
 
 from ledger.importing.documents import criteria, proposals, ratings, reprimands, results
-from ledger.importing.documents.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.importing.documents.filled_form import FILE_KINDS, FileDifference, FileKind, FilledForm
 from ledger.importing.documents.scores import reviews, self_scores, verifications
 from ledger.tables.grids import IGNORED
 from ledger.tables.table import TableReading, read_sheets
 
 __all__ = [
+    "FILE_KINDS",
     "IGNORED",
-    "KINDS",
     "FileDifference",
     "FileKind",
     "FilledForm",

@@ -16,12 +16,12 @@ from ledger.exports.workbooks.book import Cell
 from ledger.exports.workbooks.sheet import Tab, TabColumn
 from ledger.tables import Column
 from ledger.tables.paper_head import paper_head
-from ledger.tables.questions import CHOICE
+from ledger.tables.questions import CHOICE_PREFIX
 from ledger.tables.table import TableReading
 
-DEFAULT = f"{CHOICE}san-"
+DEFAULTED_PREFIX = f"{CHOICE_PREFIX}san-"
 """The key prefix of questions that have a default answer, and so do not block the import."""
-STOPPED = "còn ô không dùng được; hãy sửa ô đó, hoặc chọn lại ở đầu dòng, rồi đọc lại"
+UNUSABLE_CELL_MESSAGE = "còn ô không dùng được; hãy sửa ô đó, hoặc chọn lại ở đầu dòng, rồi đọc lại"
 """The message for content that an unusable cell keeps out of the form, with the remedy."""
 _WIDTH = 26
 
@@ -29,14 +29,14 @@ _WIDTH = 26
 class FileDifference(NamedTuple):
     """A value that the ledger or the form already has, and that differs in the file.
 
-    If this command cannot change it, `act` names one that can, and `given` prefills that form.
+    If this command cannot change it, `act` names one that can, and `prefill` prefills that form.
     """
 
-    what: str
+    label: str
     before: str
     after: str
     act: str = ""
-    given: Mapping[str, str] = {}
+    prefill: Mapping[str, str] = {}
     correction: str = ""
     """The URL of the page that corrects the ledger's value, if that value may be a typo."""
 
@@ -115,12 +115,20 @@ class FilledForm:
 
         The default is `first`, or else the first option.
         """
-        answer = dict(table.answers.chosen).get(DEFAULT + key)
+        answer = dict(table.answers.chosen).get(DEFAULTED_PREFIX + key)
         if not answer or (options and answer not in options):
             answer = first or next(iter(options), "")
         groups = (ChoiceGroup("", options),) if options else ()
         self.defaults.append(
-            FormField(DEFAULT + key, kind, label, hint, sometimes=True, value=answer, groups=groups)
+            FormField(
+                DEFAULTED_PREFIX + key,
+                kind,
+                label,
+                hint,
+                sometimes=True,
+                value=answer,
+                groups=groups,
+            )
         )
         return answer
 
@@ -129,7 +137,7 @@ class FilledForm:
         self.read.append(says)
         self.leaves_out = True
 
-    def leave(self, name: str, reason: str) -> None:
+    def postpone(self, name: str, reason: str) -> None:
         """Note why `name` is not recorded yet, and mark the file to be read again."""
         self.doubts.append(f"chưa ghi {name}: {reason}")
         self.waits = True
@@ -139,14 +147,14 @@ class FileKind(NamedTuple):
     """A kind of file: the act whose form it fills, its columns, and how it does that."""
 
     act: str
-    holds: str
+    content_label: str
     """What a file of this kind has, such as «điểm tự chấm»."""
     columns: tuple[Column, ...]
     fill: Callable[..., FilledForm]
     """Takes the table, the choices and the current form fields; with `is_planned`, a `plan` too."""
     headings: Sequence[str] = ()
     """The headings of the downloadable template; by default one for each column."""
-    known: Callable[[Choices], Iterable[Sequence[Cell]]] = lambda _: ()
+    template_rows: Callable[[Choices], Iterable[Sequence[Cell]]] = lambda _: ()
     """Returns the leading cells of the template's prefilled rows, such as the units' names."""
     template: Callable[[Choices], Tab] | None = None
     """Makes a template whose columns depend on the place."""
@@ -157,14 +165,14 @@ class FileKind(NamedTuple):
     is_planned: bool = False
     """Whether its rows are compared with earlier imports of the same document; see `plan.py`."""
 
-    def to_fill(self, choices: Choices) -> Tab:
+    def blank_template(self, choices: Choices) -> Tab:
         """Return the template, for an office that has no such table yet."""
         if self.template:
             return self.template(choices)
-        headings = self.headings or [c.called for c in self.columns]
-        rows = [(*row, *[None] * (len(headings) - len(row))) for row in self.known(choices)]
+        headings = self.headings or [c.usual_heading for c in self.columns]
+        rows = [(*row, *[None] * (len(headings) - len(row))) for row in self.template_rows(choices)]
         return Tab("Mẫu", [TabColumn(heading, _WIDTH) for heading in headings], rows)
 
 
-KINDS: dict[str, FileKind] = {}
+FILE_KINDS: dict[str, FileKind] = {}
 """The kinds of importable file, by command name. Each reader module adds its own on import."""

@@ -10,7 +10,7 @@ from datetime import date
 
 from ledger.desk.drafts.forms import with_values
 from ledger.desk.forms.choices import Choices
-from ledger.importing.documents.authorship import is_of_another
+from ledger.importing.documents.authorship import has_other_issuer
 from ledger.importing.documents.filled_form import FilledForm
 from ledger.importing.documents.stated_days import day_sent
 from ledger.kernel import patterns as re
@@ -20,8 +20,10 @@ from ledger.tables.files.sheets import Sheets
 from ledger.tables.paper_head import TableHead, paper_head
 from ledger.tables.table import RowReading, TableReading
 
+# Text whose months are not the batch's: citations («kèm theo», «căn cứ») and full dates.
 _NO_TITLE = re.compile(r"(?i)\b(?:kèm theo|căn cứ)\b.*|\bngày \d+ tháng \d+")
 _MONTH = re.compile(r"(?i)(?<!\d )\btháng 0?(1[0-2]|[1-9])\b(?:(?: ?[/.-] ?|,? năm )(20\d\d))?")
+# Several months, as in «từ tháng 3» (from March) or «tháng 3 và 4» (March and April).
 _SPAN = re.compile(r"(?i)\b(?:từ|đến)(?: hết)? tháng|\btháng \d\d? ?(?:[,–+-]|và) ?\d\d?\b")
 
 
@@ -30,7 +32,7 @@ def list_heads(sheets: Sheets) -> list[TableHead]:
     return [paper_head(sheet) for sheet in sheets.visible if not sheet.marks.is_prose]
 
 
-def as_forwarded(
+def set_forwarding_fields(
     form: FilledForm,
     table: TableReading,
     rows: Sequence[RowReading],
@@ -40,6 +42,7 @@ def as_forwarded(
     """Set the batch's month in the form, and flag the documents that another authority issued.
 
     `rows` holds the first row of each document, in form order; `days` holds the issue dates.
+    `form.typed` has the form's (field, value) pairs, and `form.read` the notes for its preview.
     """
     form.typed = [field for field in form.typed if field[0] != "assumed"]
     if not rows:
@@ -59,7 +62,7 @@ def as_forwarded(
         form.read.append("tệp không ghi ngày gửi; nếu bỏ trống, sổ không tính đúng hạn hay muộn")
     foreign = dict[str, str]()
     for index, row in enumerate(rows):
-        if is_of_another(row, choices):
+        if has_other_issuer(row, choices):
             foreign[f"documents.{index}.issued_by_district"] = "0"
             issuer_note = (
                 f"{row.text_unless_none('printed')} là văn bản "
@@ -83,7 +86,8 @@ def month_in_titles(heads: Sequence[TableHead], last: date | None) -> str | None
             months.add(f"{year}-{int(month):02d}")
         elif last:
             is_of_year_before = int(month) > last.month + 1
-            months.add(f"{last.year - is_of_year_before}-{int(month):02d}")
+            likely_year = last.year - 1 if is_of_year_before else last.year
+            months.add(f"{likely_year}-{int(month):02d}")
     return months.pop() if len(months) == 1 else None
 
 

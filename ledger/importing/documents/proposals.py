@@ -2,6 +2,13 @@
 
 The council votes on each award (`level`), the awards are proposed, and a decision grants them.
 Rows that the ledger already has are left out of the form.
+
+Each fill function takes the uploaded `table`, the form's `choices` (a view of the ledger) and the
+fields typed so far, named like `lines.0.unit`. On the returned form, `read` summarises the file,
+`doubts` are warnings, and `sent` lists differences from the ledger, whose reason goes into the
+fields `reason_in`. A row's `PREFILLED_MARKER` field names its fields that the user did not type.
+`plan` compares the file with what was recorded from the same document before; changed rows are
+corrected through the plan, not through the form.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -10,32 +17,41 @@ from functools import partial
 from ledger.aggregates.season import Season
 from ledger.desk.drafts.forms import Typed, with_values
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.form_fields import GIVEN, Filled
-from ledger.desk.forms.unproposed import with_reasons_moved
-from ledger.importing.documents.filled_form import KINDS, FileDifference, FileKind, FilledForm
-from ledger.importing.documents.minutes.council_minutes import RULING, attendance_in, is_minutes
-from ledger.importing.documents.plan import HEAD, FilePlan
+from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormInput
+from ledger.desk.forms.non_proposal_reasons import with_reasons_moved
+from ledger.importing.documents.filled_form import FILE_KINDS, FileDifference, FileKind, FilledForm
+from ledger.importing.documents.minutes.council_minutes import (
+    RULING,
+    attendance_in,
+    is_council_minutes,
+)
+from ledger.importing.documents.plan import HEADING_KEY, FilePlan
 from ledger.importing.documents.resent import decisions
-from ledger.importing.documents.yearly_awards import ask_which_stands, is_early, of_the_year
+from ledger.importing.documents.yearly_awards import (
+    ask_which_decision_is_yearly,
+    is_long_before_season_end,
+    yearly_proposals,
+)
 from ledger.kernel import patterns as re
-from ledger.tables.cells import words
+from ledger.tables.cells import cell_text
 from ledger.tables.files.sheets import Sheet
-from ledger.tables.headings import plain
+from ledger.tables.headings import normalised_text
 from ledger.tables.paper_head import paper_head
 from ledger.tables.proposals import (
     COLUMNS,
     Proposal,
     ProposalList,
-    name_prose_grants,
+    choose_award_columns,
     proposals_in,
-    settle_awards,
+    remark_on_prose_grants,
 )
-from ledger.tables.prose_lists.prose_names import names_in_row
+from ledger.tables.prose_lists.prose_names import leading_names
 from ledger.tables.table import TableReading
 from ledger.text.names import unit_named
 
 BALLOT, ACT, DECISION = "award.record-ballot", "award.propose-all", "award.decide-all"
 _SENTENCE_ENDS = re.compile(r";\s+|(?<!\bTP)(?<!\b\w)\.\s+(?=[^a-z])|(?<=\d)\.\s+(?=\D)")
+# A sentence of the form "the council does not propose <whom>, because <reason>".
 _NOT_PROPOSED = re.compile(
     r"(?i)(?:[-+] |\w\) )?(?:hội đồng )?(?:thống nhất |nhất trí )?(?:không|chưa) đề nghị "
     r"(?:(?:xét )?(?:tặng|khen thưởng) (?:.{0,80}?\b(?:cho|đối với) )?|đối với )?"
@@ -45,8 +61,8 @@ _NOT_PROPOSED = re.compile(
 
 def has_rulings(sheet: Sheet) -> bool:
     """Return whether a sheet is the council's minutes or conclusions and mentions disputes."""
-    cells = (plain(words(cell)) for row in sheet.rows for cell in row.cells or ())
-    return is_minutes(paper_head(sheet)) and any(map(RULING.search, cells))
+    cells = (normalised_text(cell_text(cell)) for row in sheet.rows for cell in row.cells or ())
+    return is_council_minutes(paper_head(sheet)) and any(map(RULING.search, cells))
 
 
 def _read_proposals(
@@ -55,11 +71,11 @@ def _read_proposals(
     select: Callable[[ProposalList], list[Proposal]] = lambda read: read.proposals,
 ) -> tuple[ProposalList, list[Proposal]]:
     """Return a file's content, and the rows that `select` picks, one per unit and award."""
-    settle_awards(table)
-    table.name_ignored()
+    choose_award_columns(table)
+    table.report_ignored()
     names = choices.named_in_season(*choices.names("unit"))
     content = proposals_in(table, names, choices.names("award"), [*choices.names("body").values()])
-    name_prose_grants(table, content, names, choices.names("award"))
+    remark_on_prose_grants(table, content, names, choices.names("award"))
     rows = select(content)
     unique_rows = list({(row.unit, row.level): row for row in rows}.values())
     if twice := [str(row.line) for row in rows if row not in unique_rows]:
@@ -74,27 +90,27 @@ def _add_summary(
     new: list[Proposal],
     row_noun: str,
 ) -> FilledForm:
-    """Note on the form which rows were left out, and return it.
+    """Note on the form which rows were left out, set `is_empty` and `is_known`; return it.
 
     `row_noun` is what the notes call a row, such as «đề nghị».
     """
     if known_count := len(file_rows) - len(new):
         form.read.append(f"{known_count} đơn vị sổ đã có đúng {row_noun} này, không ghi lại")
-    if content.left_out:
-        form.read.append(f"cá nhân không ghi vào sổ này: {', '.join(content.left_out)}")
+    if content.skipped_persons:
+        form.read.append(f"cá nhân không ghi vào sổ này: {', '.join(content.skipped_persons)}")
     form.is_empty = not new
     form.is_known = bool(file_rows) and not new and not content.faults
     return form
 
 
-def _not_proposed(table: TableReading, units: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def _declined_units(table: TableReading, units: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Yield each unit that a sentence of the paper declines to propose, with the reason."""
     cells = (c for sheet in table.sheets.visible for row in sheet.rows for c in row.cells or ())
-    for text in (" ".join(words(cell).split()) for cell in cells):
+    for text in (" ".join(cell_text(cell).split()) for cell in cells):
         for match in filter(None, map(_NOT_PROPOSED.fullmatch, _SENTENCE_ENDS.split(text))):
             named_units = (
                 unit_named(name, units, keep_brackets=True)
-                for name in names_in_row(match["whom"]).bodies
+                for name in leading_names(match["whom"]).bodies
             )
             yield from ((unit, match["reason"].rstrip("./;")) for unit in named_units if unit)
 
@@ -104,10 +120,8 @@ def fill(
 ) -> FilledForm:
     """Fill the bulk proposal form from a file, skipping the proposals already recorded."""
     content, file_rows = _read_proposals(table, choices)
-    names, proposed_levels = (
-        choices.named_in_season(*choices.names("unit")),
-        choices.proposed_levels,
-    )
+    names = choices.named_in_season(*choices.names("unit"))
+    proposed_levels = choices.proposed_levels
     form = FilledForm(typed_fields)
     awards = choices.names("award")
     if any(entry.in_favour is not None for entry in file_rows):
@@ -117,17 +131,25 @@ def fill(
         keys = [(entry.unit, entry.level) for entry in file_rows]
         new_keys = decisions.compare_proposals(plan, choices, keys, is_whole=not table.faults)
         corrections = [entry for entry in new if (entry.unit, entry.level) not in new_keys]
-        file_rows, new = (
-            [entry for entry in rows if entry not in corrections] for rows in (file_rows, new)
-        )
-    reasons, present = [], Filled(typed_fields)
-    rows = {present.value(f"lines.{index}.unit"): index for index in present.rows("lines")}
-    free = max(rows.values()) + 1
+        file_rows = [entry for entry in file_rows if entry not in corrections]
+        new = [entry for entry in new if entry not in corrections]
+    reasons = []
+    typed_form = FormInput(typed_fields)
+    rows = {
+        typed_form.value(f"lines.{index}.unit"): index for index in typed_form.row_numbers("lines")
+    }
+    first_free_row = max(rows.values()) + 1
     fields: dict[str, str] = {}
     for index, entry in enumerate(new):
-        row = f"lines.{rows.pop(entry.unit, free + index)}."
-        cells = {GIVEN: "unit about", "unit": entry.unit, "about": "", "level": entry.level}
+        row = f"lines.{rows.pop(entry.unit, first_free_row + index)}."
+        cells = {
+            PREFILLED_MARKER: "unit about",
+            "unit": entry.unit,
+            "about": "",
+            "level": entry.level,
+        }
         fields |= {f"{row}{part}": value for part, value in cells.items()}
+        # Titles aside, a new proposal differs from the unit's earlier ones, and needs a reason.
         titles = choices.rules.titles
         before = [level for level in proposed_levels.get(entry.unit, ()) if level not in titles]
         if before and entry.level not in titles:
@@ -135,9 +157,9 @@ def fill(
             form.sent.append(FileDifference(names[entry.unit], old_awards, awards[entry.level]))
             reasons.append(f"{row}reason")
     form.read.append(f"{len({entry.unit for entry in file_rows})} đơn vị được đề nghị khen thưởng")
-    refusals = dict(_not_proposed(table, names)) if new else {}
-    for index, (unit, reason) in enumerate(refusals.items(), free + len(new)):
-        cells = {GIVEN: "unit about", "unit": unit, "about": "", "reason": reason}
+    refusals = dict(_declined_units(table, names)) if new else {}
+    for index, (unit, reason) in enumerate(refusals.items(), first_free_row + len(new)):
+        cells = {PREFILLED_MARKER: "unit about", "unit": unit, "about": "", "reason": reason}
         fields |= {f"lines.{index}.{part}": value for part, value in cells.items()}
         form.read.append(f"lý do không đề nghị {names[unit]}: {reason}")
     form.typed = with_values(typed_fields, fields)
@@ -164,7 +186,7 @@ def fill_ballot(table: TableReading, choices: Choices, typed_fields: Typed) -> F
     ballot_rows = [entry for entry in new if entry.level == new[0].level]
     for index, entry in enumerate(ballot_rows):
         votes = "" if entry.in_favour is None else str(entry.in_favour)
-        row = {GIVEN: "unit", "unit": entry.unit, "in_favour": votes}
+        row = {PREFILLED_MARKER: "unit", "unit": entry.unit, "in_favour": votes}
         fields |= {f"results.{index}.{part}": value for part, value in row.items()}
     form.read.append(
         f"{len(ballot_rows)} đơn vị được bỏ phiếu {choices.names('award')[new[0].level]}"
@@ -189,12 +211,16 @@ def fill_decision(
 ) -> FilledForm:
     """Fill the bulk decision form so that it grants the file's yearly awards."""
     form = FilledForm(typed_fields)
-    early = partial(is_early, plan.ledger.state(Season, choices.season) if plan else None)
+    # A decision dated long before the season's end may reward a campaign rather than the year.
+    early = partial(
+        is_long_before_season_end, plan.ledger.state(Season, choices.season) if plan else None
+    )
     day = plan.day if plan and early(plan.day) else None
     content, file_rows = _read_proposals(
-        table, choices, lambda content: of_the_year(table, form, content, choices, day)
+        table, choices, lambda content: yearly_proposals(table, form, content, choices, day)
     )
-    units, known_rows = {entry.unit for entry in file_rows}, list[Proposal]()
+    units = {entry.unit for entry in file_rows}
+    known_rows: list[Proposal] = []
     if plan:
         keys = [(entry.unit, entry.level) for entry in file_rows]
         is_whole = not (table.faults or form.leaves_out)
@@ -202,44 +228,60 @@ def fill_decision(
             plan, choices, keys, is_whole=is_whole, is_early=early
         )
         if not plan.unanswered:
-            ask_which_stands(table, form, plan, choices, held_awards)
-        if plan.has_rows and not any(key[0] == HEAD for key in plan.changed):
-            known_rows = [entry for entry in file_rows if (entry.unit, entry.level) in plan.same]
-        if known_rows and not plan.paper:
-            says = "nếu tệp là quyết định khác thì ghi số của nó ở đầu tệp, rồi gửi lại"
-            form.leave_out(f"{len(known_rows)} dòng sổ đã có, không ghi lại; {says}")
-            known_rows = []
+            ask_which_decision_is_yearly(table, form, plan, choices, held_awards)
+        known_rows = _rows_already_recorded(plan, form, file_rows)
         plan.is_unfinished |= any(not choices.is_granted(*key) for key in new_keys)
         file_rows = [
             entry
             for entry in file_rows
-            if (entry.unit, entry.level) in new_keys and not plan.goes_on
+            if (entry.unit, entry.level) in new_keys and not plan.has_more_to_record
         ]
     new = [entry for entry in file_rows if not choices.is_granted(entry.unit, entry.level)]
-    present = Filled(typed_fields)
-    fields: dict[str, str] = {}
-    rows = {
-        (present.value(f"lines.{index}.unit"), present.value(f"lines.{index}.level")): index
-        for index in present.rows("lines")
-    }
-    for index, entry in enumerate(new, max(rows.values()) + 1):
-        row = {GIVEN: "unit about level", "unit": entry.unit, "outcome": "GRANTED"}
-        row |= {"about": entry.level, "level": entry.level}
-        row_index = rows.get((entry.unit, entry.level), index)
-        fields |= {f"lines.{row_index}.{part}": value for part, value in row.items()}
-    form.typed = with_values(typed_fields, fields)
-    form.read[:0] = [f"{len(units)} đơn vị được tặng"] if units else []
-    form.doubts += _in_place_of_proposed(new, content.proposals, choices)
+    form.typed = _with_granted_rows(typed_fields, new)
+    if units:
+        form.read.insert(0, f"{len(units)} đơn vị được tặng")
+    form.doubts += _substitution_warnings(new, content.proposals, choices)
     _add_summary(form, content, [*known_rows, *new], new, "quyết định")
     form.is_known = bool(content.proposals) and not new and not content.faults
     return form
 
 
-def _in_place_of_proposed(
+def _rows_already_recorded(
+    plan: FilePlan, form: FilledForm, file_rows: list[Proposal]
+) -> list[Proposal]:
+    """Return the rows that the ledger surely has from this decision, under the same heading."""
+    if not plan.has_recorded_rows or any(key[0] == HEADING_KEY for key in plan.changed):
+        return []
+    known_rows = [entry for entry in file_rows if (entry.unit, entry.level) in plan.unchanged]
+    if known_rows and not plan.paper:  # it may be another decision: advise adding its number
+        advice = "nếu tệp là quyết định khác thì ghi số của nó ở đầu tệp, rồi gửi lại"
+        form.leave_out(f"{len(known_rows)} dòng sổ đã có, không ghi lại; {advice}")
+        return []
+    return known_rows
+
+
+def _with_granted_rows(typed_fields: Typed, grants: list[Proposal]) -> Typed:
+    """Return the fields with each grant in the form's row for its unit and award, or a new row."""
+    typed_form = FormInput(typed_fields)
+    row_indexes = {
+        (typed_form.value(f"lines.{index}.unit"), typed_form.value(f"lines.{index}.level")): index
+        for index in typed_form.row_numbers("lines")
+    }
+    fields: dict[str, str] = {}
+    for free_index, grant in enumerate(grants, max(row_indexes.values()) + 1):
+        row = {PREFILLED_MARKER: "unit about level", "unit": grant.unit, "outcome": "GRANTED"}
+        row |= {"about": grant.level, "level": grant.level}
+        index = row_indexes.get((grant.unit, grant.level), free_index)
+        fields |= {f"lines.{index}.{part}": value for part, value in row.items()}
+    return with_values(typed_fields, fields)
+
+
+def _substitution_warnings(
     new: list[Proposal], file_rows: list[Proposal], choices: Choices
 ) -> Iterator[str]:
     """Yield a warning for each award that goes to an unproposed unit and omits a proposed one."""
-    levels_by_unit, names = choices.proposed_levels, choices.named_in_season(*choices.names("unit"))
+    levels_by_unit = choices.proposed_levels
+    names = choices.named_in_season(*choices.names("unit"))
     waiting = levels_by_unit.keys() - {entry.unit for entry in file_rows}
     for level, award in choices.names("award").items():
         newcomers = [
@@ -258,8 +300,8 @@ def _in_place_of_proposed(
             )
 
 
-KINDS[BALLOT] = FileKind(BALLOT, "kết quả bỏ phiếu", COLUMNS, fill_ballot)
-KINDS[ACT] = FileKind(ACT, "đề nghị khen thưởng", COLUMNS, fill, is_planned=True)
-KINDS[DECISION] = FileKind(
+FILE_KINDS[BALLOT] = FileKind(BALLOT, "kết quả bỏ phiếu", COLUMNS, fill_ballot)
+FILE_KINDS[ACT] = FileKind(ACT, "đề nghị khen thưởng", COLUMNS, fill, is_planned=True)
+FILE_KINDS[DECISION] = FileKind(
     DECISION, "quyết định khen thưởng", COLUMNS, fill_decision, is_planned=True
 )

@@ -1,8 +1,14 @@
-"""Prefill the ratings of Party organisations (xếp loại tổ chức đảng) from an office's list.
+"""Prefill the form for ratings of Party organisations (xếp loại tổ chức đảng) from a file.
 
-A list gives the rating level in words, by a mark in one of several level columns, or by a
-heading above a group of organisations. A block is the column or columns of one rating. Some
-lists have two blocks, the self-rating and the superior's: the user says which to record.
+Each unit is covered by a Party organisation, whose yearly rating (one of four levels) affects the
+unit's awards. An office sends these as a table whose rows name organisations or units. It gives the
+level in words, by a mark in one of several level columns, or by a heading above a group of rows.
+A "block" is the column or columns of one rating. Some lists have two blocks, the self-rating and
+the superior's: the user says which to record.
+
+`table` is the file being read, and collects errors and remarks; each of its `parts` is one table.
+`choices` holds the names and ratings that the ledger knows. A `plan` compares the file with what
+was already recorded from the same document.
 """
 
 from collections import Counter
@@ -12,25 +18,25 @@ from functools import partial
 
 from ledger.desk.drafts.forms import Typed, with_values
 from ledger.desk.forms.choices import Choices
-from ledger.desk.forms.form_fields import Filled
-from ledger.importing.documents.filled_form import KINDS, FileDifference, FileKind, FilledForm
+from ledger.desk.forms.form_fields import FormInput
+from ledger.importing.documents.filled_form import FILE_KINDS, FileDifference, FileKind, FilledForm
 from ledger.importing.documents.plan import FilePlan
 from ledger.importing.documents.resent import ratings as resent
 from ledger.importing.documents.stated_days import ask_as_of
 from ledger.kernel import patterns as re
 from ledger.rulebook.regulation import PARTY_LEVELS, PartyLevel
 from ledger.tables import Column
-from ledger.tables.candidates import NO, at_header, choose, column_of
-from ledger.tables.cells import a_text, words
-from ledger.tables.files.sheets import Cell, letters
+from ledger.tables.cells import a_text, cell_text
+from ledger.tables.choice_questions import NO, choose, column_texts, fault_at_heading
+from ledger.tables.files.sheets import Cell, column_letters
 from ledger.tables.grids import IGNORED
-from ledger.tables.headings import Header, is_total, plain
-from ledger.tables.outsiders import OUTSIDE, listed_unit
-from ledger.tables.scores.printed_sums import DIFFERS, figure, on_line
+from ledger.tables.headings import Header, is_total, normalised_text
+from ledger.tables.outsiders import NOT_IN_LEDGER, listed_unit
+from ledger.tables.scores.printed_sums import WRONG_SUM_PHRASE, parse_figure, remark_on_line
 from ledger.tables.table import RowReading, SheetLayout, TableReading
 from ledger.text.names import unit_named, without_own_place
 
-ACT, OF_UNITS = "party-rating.record-all", "party-rating.record-units"
+ACT, UNIT_RATINGS_ACT = "party-rating.record-all", "party-rating.record-units"
 _SHORT = {
     "EXCELLENT": ("HTXSNV",),
     "GOOD": ("HTTNV",),
@@ -56,16 +62,18 @@ COLUMNS = (
         for level, name in PARTY_LEVELS.items()
     ),
 )  # fmt: skip
-_BY_WORDS: dict[str, PartyLevel] = {
-    plain(says).replace(" ", ""): level
+_LEVELS_BY_TEXT: dict[str, PartyLevel] = {
+    normalised_text(says).replace(" ", ""): level
     for level, name in PARTY_LEVELS.items()
     for says in (name, name.removesuffix(" nhiệm vụ"), level, *_SHORT[level])
 }
+# A tick in a level's column: "có" (yes), "true", x's, or any one character except 2 to 9.
 _MARK = re.compile(r"[^2-9]|có|true|x+")
 _NO_MARKS = frozenset({"", "☐", "false"})
-_OWN = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
-_OF_UNIT = re.compile(r"^(?:đảng bộ|chi bộ|đảng ủy|tổ chức đảng)(?: cơ sở)?\s+", re.IGNORECASE)
+_SELF_RATING = re.compile(r"\btu (?:xep|danh gia|nhan|cham)\b|\bde nghi\b")
+_PARTY_PREFIX = re.compile(r"^(?:đảng bộ|chi bộ|đảng ủy|tổ chức đảng)(?: cơ sở)?\s+", re.IGNORECASE)
 _KINDS = {"chi bo": "Chi bộ", "dang bo": "Đảng bộ"}
+# What surrounds the level in a group's heading: numbering and filler words before, a count after.
 _AROUND_LEVEL = re.compile(
     r"^(?:(?:[ivx]+|[a-e]|\d+|cac|chi bo|dang bo|to chuc|co so|dang|duoc|xep loai|muc) )*"
     r"|(?: gom| co)? \d+\b.*"
@@ -74,7 +82,7 @@ _SECTION = re.compile(r"(?:[IVX]+|[A-E])(?:[.)]|$)")
 _ABOUT_RATING = re.compile(r"\b(?:xep loai|danh gia|hoan thanh|moi thanh lap)\b")
 
 _UNKNOWN = "không rõ là tổ chức đảng nào trong sổ"
-_NAMED = 10
+_MAX_NAMED = 10
 """How many of the organisations that a file lacks are named."""
 
 
@@ -88,10 +96,12 @@ def fill(
 ) -> FilledForm:
     """Fill the bulk rating form from a file. `by` is what a row names: "organisation" or "unit"."""
     table.parts = tuple(filter(None, [_with_one_block(table, part) for part in table.parts]))
-    table.name_ignored()
+    table.report_ignored()
     names = choices.names(by)
     levels, new_names = _read_levels(table, choices, by)
-    file_codes, form_values = {*levels}, Filled(typed_fields)
+    file_codes = {*levels}
+    form_values = FormInput(typed_fields)
+    # A unit whose organisation is not in the ledger yet gets the placeholder "/<unit>".
     party_of = {
         code: choices.organisation_of.get(code, f"/{code}") if by == "unit" else code
         for code in levels
@@ -99,93 +109,109 @@ def fill(
     known_count = 0
     if plan:
         party_levels = {party_of[code]: level for code, level in levels.items()}
-        party_names = {party_of[code]: names[code] for code in levels} | choices.names(
-            "organisation"
-        )
+        party_names = {party_of[code]: names[code] for code in levels}
+        party_names |= choices.names("organisation")
         new_parties = resent.compare(plan, party_levels, party_names, is_whole=not table.faults)
         known_count = sum(
-            (party_of[code],) in plan.same for code in levels if party_of[code] not in new_parties
+            (party_of[code],) in plan.unchanged
+            for code in levels
+            if party_of[code] not in new_parties
         )
-        plan.notes += (
-            f"{names[code]} nay được xếp loại «{PARTY_LEVELS[rating.level]}», theo văn bản sau"
-            for code, level in levels.items()
-            if (party_of[code],) in plan.same
-            and (rating := choices.ratings.get(party_of[code]))
-            and rating.level != level
-        )
+        for code, level in levels.items():
+            _note_later_rating(plan, choices, party_of[code], names[code], level)
         levels = {code: level for code, level in levels.items() if party_of[code] in new_parties}
     rows = {
-        form_values.value(f"ratings.{index}.{by}"): index for index in form_values.rows("ratings")
+        form_values.value(f"ratings.{index}.{by}"): index
+        for index in form_values.row_numbers("ratings")
     }
-    new = {f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows}
+    level_fields = {
+        f"ratings.{rows[code]}.level": level for code, level in levels.items() if code in rows
+    }
     name_fields = {
         f"ratings.{rows[unit]}.organisation_name": name
         for unit in levels
         if (name := new_names.get(unit)) and unit in rows
     }
-    form = FilledForm(with_values(typed_fields, new | name_fields))
+    form = FilledForm(with_values(typed_fields, level_fields | name_fields))
     form.read.append(
-        f"{len(file_codes)} tổ chức đảng, {len(new)} chưa có xếp loại chính thức trong sổ"
+        f"{len(file_codes)} tổ chức đảng, {len(level_fields)} chưa có xếp loại chính thức trong sổ"
     )
     if by == "unit" and levels.keys() - choices.organisation_of.keys():
         form.asks = ["covered_from"]
     ask_as_of(form, table)
+    # The form has no row for those already rated. If the file differs, offer a revision.
     for code, level in levels.items():
         if code in rows:
             continue
-        now = choices.ratings[party_of[code]].level
-        known_count += now == level
-        if now != level:
-            differs = FileDifference(names[code], PARTY_LEVELS[now], PARTY_LEVELS[level])
-            if not (
-                plan
-                and resent.revises(plan, partial(form.ask, table), party_of[code], level, differs)
-            ):
-                prefill = {"organisation": party_of[code], "level": level}
-                form.sent.append(differs._replace(act=resent.REVISE, given=prefill))
+        recorded_level = choices.ratings[party_of[code]].level
+        if recorded_level == level:
+            known_count += 1
+            continue
+        differs = FileDifference(names[code], PARTY_LEVELS[recorded_level], PARTY_LEVELS[level])
+        ask = partial(form.ask, table)
+        if not (plan and resent.plan_revision(plan, ask, party_of[code], level, differs)):
+            prefill = {"organisation": party_of[code], "level": level}
+            form.sent.append(differs._replace(act=resent.REVISE, prefill=prefill))
     if known_count:
         form.read.append(f"{known_count} tổ chức đảng sổ đã có đúng mức này, không ghi lại")
-    if left := [names[code] for code in rows if code and code not in {*file_codes, *new_names}]:
-        remainder = f" và {len(left) - _NAMED} tổ chức đảng khác" if len(left) > _NAMED else ""
-        form.read.append(f"lần này không ghi xếp loại của {', '.join(left[:_NAMED])}{remainder}")
-    form.is_empty = not new
-    form.is_known = bool(file_codes) and not new and not table.faults
+    if omitted_names := [
+        names[code] for code in rows if code and code not in {*file_codes, *new_names}
+    ]:
+        form.read.append(_omission_note(omitted_names))
+    form.is_empty = not level_fields
+    form.is_known = bool(file_codes) and not level_fields and not table.faults
     return form
+
+
+def _note_later_rating(
+    plan: FilePlan, choices: Choices, organisation: str, name: str, level: PartyLevel
+) -> None:
+    """Add a note if the file's rating is already recorded, but a later document has revised it."""
+    rating = choices.ratings.get(organisation) if (organisation,) in plan.unchanged else None
+    if rating and rating.level != level:
+        current_level = PARTY_LEVELS[rating.level]
+        plan.notes.append(f"{name} nay được xếp loại «{current_level}», theo văn bản sau")
+
+
+def _omission_note(names: Sequence[str]) -> str:
+    """Return the note "no rating is recorded this time for …", with the first few names."""
+    unnamed_count = len(names) - _MAX_NAMED
+    remainder = f" và {unnamed_count} tổ chức đảng khác" if unnamed_count > 0 else ""
+    return f"lần này không ghi xếp loại của {', '.join(names[:_MAX_NAMED])}{remainder}"
 
 
 def _with_one_block(table: TableReading, part: SheetLayout) -> SheetLayout | None:
     """Return the layout reduced to the block to record; None if the user has chosen none."""
-    header, blocks = part.header, {letters(min(b.values())): b for b in _blocks(part)}
+    header = part.header
+    blocks = {column_letters(min(block.values())): block for block in _blocks(part)}
     candidates = {key: _label(part, block) for key, block in blocks.items()}
     choice = next(iter(blocks), None)
     if choice is None:
         return part
     column = blocks[choice].get("level")
     is_known = column is None or column in _level_columns(header)
-    if len(blocks) > 1 or not is_known or _OWN.search(plain(candidates[choice])):
+    if len(blocks) > 1 or not is_known or _SELF_RATING.search(normalised_text(candidates[choice])):
         says = f"có {len(blocks)} kết quả xếp loại"
         says = says if len(blocks) > 1 else "không rõ có phải kết quả xếp loại chính thức"
-        fault = at_header(table, part.sheet, header, min(blocks[choice].values()), says)
+        fault = fault_at_heading(table, part.sheet, header, min(blocks[choice].values()), says)
         candidates[NO] = "không ghi bảng này"
         choice = choose(table, fault, "Kết quả xếp loại nào cần ghi vào sổ?", candidates)
     if choice not in blocks:
         return None
     places = {"organisation": header.places["organisation"], **blocks[choice]}
     block_columns = frozenset(column for block in blocks.values() for column in block.values())
-    return part.with_header(header._replace(places=places, declined=block_columns))
+    return part.with_header(header._replace(places=places, declined_indexes=block_columns))
 
 
 def _blocks(part: SheetLayout) -> Iterator[dict[str, int]]:
     """Yield each block as column indexes by name: adjacent mark columns, or one column of words."""
     header, marks = part.header, dict[str, int]()
     level_columns = _level_columns(header)
-    names = column_of(part.sheet, header, header.places["organisation"])
+    names = column_texts(part.sheet, header, header.places["organisation"])
     for column, heading in enumerate(header.headings):
-        pairs = zip(names, column_of(part.sheet, header, column), strict=True)
-        level, cells = (
-            _level_named(heading),
-            [cell for name, cell in pairs if name not in {"", cell}],
-        )
+        pairs = zip(names, column_texts(part.sheet, header, column), strict=True)
+        level = _level_named(heading)
+        cells = [cell for name, cell in pairs if name not in {"", cell}]
         above = header.blocks.get(column)
         if marks and (not level or level in marks or above != header.blocks.get(column - 1)):
             yield marks
@@ -212,7 +238,7 @@ def _label(part: SheetLayout, block: Mapping[str, int]) -> str:
     above = " ".join(part.header.blocks.get(first, "").split())
     if "level" in block:
         return part.header.label(first) + (f" dưới «{above}»" if above else "")
-    return f"cột {letters(first)}–{letters(last)}" + (f" «{above}»" if above else "")
+    return f"cột {column_letters(first)}–{column_letters(last)}" + (f" «{above}»" if above else "")
 
 
 def _read_levels(
@@ -234,10 +260,11 @@ def _read_levels(
         for row in _under_headings(table, part):
             name = without_own_place(row.text("organisation"), names, bodies)
             code = unit_named(name, names, keep_brackets=True)
-            others: list[str] = []
+            others: list[str] = []  # further units that the same organisation covers
             if row_kind == "unit" and not code:
                 units = _covered_units(name, choices)
-                name = _OF_UNIT.sub("", name)
+                name = _PARTY_PREFIX.sub("", name)
+                # An unknown organisation may be named after its unit, as «Chi bộ Thôn Đoài» is.
                 code = units[0] if units else unit_named(name, names, keep_brackets=True)
                 others = units[1:]
             marked_columns = [
@@ -245,12 +272,13 @@ def _read_levels(
                 for column in ("level", *PARTY_LEVELS)
                 if row.text_unless_none(column).lower() not in _NO_MARKS
             ]
-            if not (code or row.ruled) and any(map(is_total, row.cells)):
-                row.took("total")
+            # `ruled_role` is set if the user has said what kind of row this is.
+            is_unidentified = not (code or row.ruled_role)
+            if is_unidentified and any(map(is_total, row.cells)):
+                row.note_role("total")
                 totals.append(row)
             elif not marked_columns or (
-                not (code or row.ruled)
-                and not any(_level(row, column) for column in marked_columns)
+                is_unidentified and not any(_level(row, column) for column in marked_columns)
             ):
                 table.leave_out(row, "không ghi mức xếp loại")
             elif not (code := code or _listed_as(row, name, names)):
@@ -260,12 +288,15 @@ def _read_levels(
                 is_same = {_level(row, column) for column in marked_columns} == {levels[code]}
                 unclear.update(() if is_same else (code, *others))
             elif level := _only_level(row, marked_columns):
+                # The other covered units get this level too, unless they already have one.
                 levels = dict.fromkeys(others, level) | levels | {code: level}
                 counts[level] += 1
                 is_new = row_kind == "unit" and code not in choices.organisation_of
-                new_names[code] = _name(row) if is_new else ""
-                row.records("organisation", "; ".join(names[member] for member in (code, *others)))
-                row.records(marked_columns[0], PARTY_LEVELS[level])
+                new_names[code] = _organisation_name(row) if is_new else ""
+                row.note_value(
+                    "organisation", "; ".join(names[member] for member in (code, *others))
+                )
+                row.note_value(marked_columns[0], PARTY_LEVELS[level])
         for row in totals:
             _check_totals(row, counts)
     table.remarks += [
@@ -275,10 +306,10 @@ def _read_levels(
 
 
 def _listed_as(row: RowReading, name: str, names: Mapping[str, str]) -> str | None:
-    """Return the code that a person gave to an unknown name, if any."""
-    fault = row.at("organisation", _UNKNOWN)
+    """Return the code chosen for an unknown name; "" for "not in the ledger", else None."""
+    fault = row.fault_at("organisation", _UNKNOWN)
     if (code := listed_unit(row.table, fault, name, names, row.text("organisation"))) == "":
-        row.took("out", OUTSIDE)
+        row.note_role("out", NOT_IN_LEDGER)
     return code
 
 
@@ -287,24 +318,25 @@ def _under_headings(table: TableReading, part: SheetLayout) -> Iterator[RowReadi
 
     Another heading, such as «III. Không xếp loại», ends the group.
     """
-    has_column, level = bool(part.places.keys() & {"level", *PARTY_LEVELS}), None
+    has_column = bool(part.places.keys() & {"level", *PARTY_LEVELS})
+    level = None
     for row in table.rows(part):
         heading_level = None if has_column else level_heading(row.cells)
-        if heading_level or (level and not row.ruled and _is_heading(row)):
+        if heading_level or (level and not row.ruled_role and _is_heading(row)):
             level = heading_level
-            row.took("group")
+            row.note_role("group")
         elif level and row.text("organisation"):
-            yield row._replace(part=replace(part, stated={"level": PARTY_LEVELS[level]}))
+            yield row._replace(part=replace(part, values_above={"level": PARTY_LEVELS[level]}))
         else:
             yield row
 
 
 def _is_heading(row: RowReading) -> bool:
     name = row.text("organisation")
-    first = words(row.cells[0])
+    first = cell_text(row.cells[0])
     if not name or (name == first and row.part.places["organisation"]):
         return not first.isdecimal()  # text alone, or merged across the columns
-    return bool(_SECTION.match(first) or _ABOUT_RATING.search(plain(name)))
+    return bool(_SECTION.match(first) or _ABOUT_RATING.search(normalised_text(name)))
 
 
 def level_heading(cells: Sequence[Cell]) -> PartyLevel | None:
@@ -313,27 +345,29 @@ def level_heading(cells: Sequence[Cell]) -> PartyLevel | None:
     >>> level_heading(["II. Các chi bộ hoàn thành tốt nhiệm vụ (12 chi bộ)"])
     'GOOD'
     """
-    return _level_named(_AROUND_LEVEL.sub("", plain(_line(cells))))
+    return _level_named(_AROUND_LEVEL.sub("", normalised_text(_line(cells))))
 
 
 def _line(cells: Sequence[Cell]) -> str:
-    return " ".join(dict.fromkeys(map(words, cells)))
+    return " ".join(dict.fromkeys(map(cell_text, cells)))
 
 
-def _name(row: RowReading) -> str:
+def _organisation_name(row: RowReading) -> str:
     """Return what a row calls its party organisation; empty if it only names a unit.
 
     Under a heading such as «Tên chi bộ», a row need not repeat what kind it is.
     """
     header, name = row.part.header, " ".join(row.text("organisation").split())
-    if _OF_UNIT.match(name):
+    if _PARTY_PREFIX.match(name):
         return name
-    kind = _KINDS.get(plain(header.headings[header.places["organisation"]]).removeprefix("ten "))
+    kind = _KINDS.get(
+        normalised_text(header.headings[header.places["organisation"]]).removeprefix("ten ")
+    )
     return f"{kind} {name}" if kind else ""
 
 
 def _covered_units(name: str, choices: Choices) -> list[str]:
-    """Return the units of the party organisation that has a name, if one has."""
+    """Return the units that the Party organisation called `name` covers; empty if unknown."""
     organisation = unit_named(name, choices.names("organisation"), keep_brackets=True)
     units = choices.names("unit") if organisation else {}
     return [unit for unit in units if choices.organisation_of.get(unit) == organisation]
@@ -361,18 +395,20 @@ def _level(row: RowReading, column: str) -> PartyLevel | None:
 
 
 def _level_named(text: str) -> PartyLevel | None:
-    return _BY_WORDS.get(plain(text).replace(" ", ""))
+    return _LEVELS_BY_TEXT.get(normalised_text(text).replace(" ", ""))
 
 
 def _check_totals(row: RowReading, counts: Mapping[str, int]) -> None:
     """Add a remark for each level whose count in a total row differs from the rows counted."""
-    printed_counts = {level: figure(row.text(level)) for level in PARTY_LEVELS}
+    printed_counts = {level: parse_figure(row.text(level)) for level in PARTY_LEVELS}
     if not any(printed_counts.values()):
         row.table.leave_out(row, "không ghi mức xếp loại")
     for level, count in printed_counts.items():
         if count is not None and count != counts[level]:
-            says = f"«{PARTY_LEVELS[level]}» in {row.text(level)}, {DIFFERS} {counts[level]}"
-            row.table.remarks.append(on_line(row.part.sheet.name, row.number, says))
+            says = (
+                f"«{PARTY_LEVELS[level]}» in {row.text(level)}, {WRONG_SUM_PHRASE} {counts[level]}"
+            )
+            row.table.remarks.append(remark_on_line(row.part.sheet.name, row.number, says))
 
 
 def _template_rows(kind: str, choices: Choices) -> list[tuple[str]]:
@@ -380,7 +416,7 @@ def _template_rows(kind: str, choices: Choices) -> list[tuple[str]]:
 
 
 _HOLDS, _LEVELS = "xếp loại tổ chức đảng", tuple(PARTY_LEVELS.values())
-KINDS[ACT] = FileKind(
+FILE_KINDS[ACT] = FileKind(
     ACT,
     _HOLDS,
     COLUMNS,
@@ -389,8 +425,8 @@ KINDS[ACT] = FileKind(
     partial(_template_rows, "organisation"),
     is_planned=True,
 )
-KINDS[OF_UNITS] = FileKind(
-    OF_UNITS,
+FILE_KINDS[UNIT_RATINGS_ACT] = FileKind(
+    UNIT_RATINGS_ACT,
     _HOLDS,
     COLUMNS,
     partial(fill, by="unit"),

@@ -1,9 +1,9 @@
-"""Read two special dates from a document: when a list was sent, and the as-of date of ratings."""
+"""Read from a document when its list of reprimands was sent, or the as-of date of its ratings."""
 
 from collections.abc import Sequence
 from datetime import date
 
-from ledger.desk.forms.days import DAY
+from ledger.desk.forms.effective_dates import DAY
 from ledger.importing.documents.filled_form import FilledForm
 from ledger.kernel import patterns as re
 from ledger.kernel.values import printed_day, viet_day
@@ -40,7 +40,7 @@ def day_rated(heads: Sequence[TableHead]) -> date | None:
 
 
 def days_stated(heads: Sequence[TableHead], act: str) -> dict[str, str]:
-    """Return the fields of an act that these days fill."""
+    """Return the form fields for the as-of date and, for reprimands, the day of sending."""
     days = {DAY: day_sent(heads) if act == "reprimand.forward" else None, "as_of": day_rated(heads)}
     return {name: viet_day(day) for name, day in days.items() if day}
 

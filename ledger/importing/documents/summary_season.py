@@ -4,7 +4,9 @@ The user has checked a spreadsheet and wants to keep it in the ledger. `SummaryS
 ordinary commands for that, recorded today: open the season, enrol the units, issue criteria,
 and enter the self-scores and reviews. Each step asks for what the table and the ledger lack, and
 continues without the answer where it can. So one pass yields the whole form of questions, and
-a pass with all the answers yields the commands.
+a pass with all the answers yields the commands. `series.put` only buffers a command, but later
+steps see its effects. The questions are in `fields`, and their names mostly begin with "keep-".
+The user is shown `faults` (errors), `records` (what will be recorded) and `left_out` (what not).
 
 A layer is a stage of scoring: the self-score (`own`) or the review. A paper is a cited
 document. A head is the unit that leads a cluster, except in `_head`, the text above the table.
@@ -18,14 +20,14 @@ from decimal import Decimal
 from typing import Any
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.requests import request_of, typed_into
+from ledger.acts.correcting.requests import request_of, values_for_model
 from ledger.acts.organising.new_codes import code_from_name
 from ledger.acts.series import ActSeries
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.aggregates.role_binding import Held, RoleBinding
+from ledger.aggregates.role_binding import HeldRole, RoleBinding
 from ledger.aggregates.scorecard import (
     CardStage,
     CriterionAdjusted,
@@ -38,14 +40,14 @@ from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
 from ledger.desk.forms.choices import ChoiceGroup
 from ledger.desk.forms.form_fields import FormField
-from ledger.desk.regulation_drafts.short_way import typed_draft
-from ledger.desk.regulation_drafts.written import WrittenDraft
+from ledger.desk.regulation_drafts.generated_file import GeneratedFile
+from ledger.desk.regulation_drafts.quick_start import draft_from_awards
 from ledger.importing.enrolment.unit_changes import ListTerms, UnitChanges, units_listed
 from ledger.importing.enrolment.unit_list import UNIT_LIST
 from ledger.importing.season_files.files import WHOLE_CLUSTER
-from ledger.importing.summary_check.awards import TYPED, TypedAward
+from ledger.importing.summary_check.awards import TYPED_RULES_ID, TypedAward
 from ledger.importing.summary_check.findings import CheckedSummary
-from ledger.importing.summary_check.order import by_sheet, group_rows, list_names
+from ledger.importing.summary_check.ranks import by_sheet, group_rows, list_names
 from ledger.importing.summary_check.scores import LinePoints, SummaryScores
 from ledger.importing.summary_check.sums import scale_in
 from ledger.kernel import patterns as re
@@ -54,7 +56,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Conflict, NotAllowed, Refused, Unknown
 from ledger.kernel.values import DocumentRef, printed_day, printed_number, viet_day, viet_whole
 from ledger.ledger import Ledger
-from ledger.questions.organising.coming_season import first_year
+from ledger.questions.organising.coming_season import first_season_defaults
 from ledger.questions.organising.directory import NamesView, bodies_of_kinds, names_now
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import Regulation
@@ -62,33 +64,33 @@ from ledger.tables.answers import Answers, Preview, parse_answers
 from ledger.tables.cells import BadCell, a_text, points, typed_day
 from ledger.tables.file_table import FileRow, FileTable, TablePart
 from ledger.tables.paper_head import paper_head
-from ledger.tables.summary.columns import REASON
+from ledger.tables.summary.columns import REASON, FigureColumn
 from ledger.tables.summary.rows import SummaryRow
 from ledger.text.names import spelling
 
 _MOST_BUTTONS = 12
-_SCHOOL_BEGINS = 8
+_SCHOOL_START_MONTH = 8
 _EARLIEST = date(2000, 1, 1)
-_OF_A_TABLE = (ReviewOpened, CriterionAdjusted, ReviewCompleted)
-_APART = "keep-apart"
-_LATER = {
+_REVIEW_EVENTS = (ReviewOpened, CriterionAdjusted, ReviewCompleted)
+_SEPARATE_SEASON_FIELD = "keep-apart"
+_DIFFERENCE_CHOICES = {
     "adjust": "Điều chỉnh: điểm đã được chấm lại sau bản trước",
     "correct": "Sửa sai: sổ đã ghi nhầm theo bản trước",
 }
 
 
 @dataclass
-class _Card:
-    """One unit's row, with the self-score (`own`) and `review` points still to be recorded."""
+class _UnitScores:
+    """One unit's row, with the `self_score` and `review` points still to be recorded."""
 
     row: SummaryRow
     unit: str
     cluster: str
-    own: LinePoints = field(default_factory=dict)
+    self_score: LinePoints = field(default_factory=dict)
     review: LinePoints = field(default_factory=dict)
-    before: LinePoints = field(default_factory=dict)
+    points_before: LinePoints = field(default_factory=dict)
     """The points from which the review begins."""
-    stated: LinePoints = field(default_factory=dict)
+    table_review: LinePoints = field(default_factory=dict)
     """The table's review, even if the ledger has it."""
     stage: CardStage = CardStage.EMPTY
     differs: bool = False
@@ -111,13 +113,18 @@ class SummarySeason:
     ) -> None:
         """Plan the acts, with the check's `rules` and `typed_awards`; `file` is a SHA-256."""
         self.series = ActSeries(ledger.expecting(filter(None, [file])), actor)
-        self._ledger, self._by, self._said, self._file = self.series.ledger, actor, answers, file
+        self._ledger = self.series.ledger
+        self._actor, self._answers, self._file = actor, answers, file
         self._rows, self._names = summary.summary.rows, {**names_now(ledger)}
         self._head = paper_head(self._rows[0].table.sheet)
-        self._table = DocumentRef(printed=f"Bảng tổng hợp điểm (tệp {summary.file})", file=file)
+        self._table_document = DocumentRef(
+            printed=f"Bảng tổng hợp điểm (tệp {summary.file})", file=file
+        )
         bindings = ledger.state(RoleBinding, actor.person).bindings
-        self._since = min(
-            binding.from_day for binding in bindings if binding.what == Held(actor.body, actor.role)
+        self._role_start_day = min(
+            binding.from_day
+            for binding in bindings
+            if binding.what == HeldRole(actor.body, actor.role)
         )
         """The clerk's own acts cannot be dated before this day."""
         self.fields: dict[str, FormField] = {}
@@ -128,14 +135,19 @@ class SummarySeason:
         """What is recorded of each unit, by its name."""
         self.new_rules: Regulation | None = None
         self.season = ""
-        self._apart, self._offers_apart = answers.get(_APART, ""), False
-        with self._refusals():
-            if self._open(rules, typed_awards) and (cards := self._enrol()):
+        self._separate_season = answers.get(_SEPARATE_SEASON_FIELD, "")
+        """Non-empty if the user chose a season and a regulation just for this table."""
+        self._offers_separate_season = False
+        with self._collecting_refusals():
+            if self._find_or_open_season(rules, typed_awards) and (cards := self._enrol()):
                 self._score(cards)
-        if self._apart or (self.faults and self._offers_apart and not self.new_rules):
+        separate_season_may_help = self.faults and self._offers_separate_season
+        if self._separate_season or (separate_season_may_help and not self.new_rules):
             label = "Mở một năm riêng cho bảng này, với quy chế mới theo thang điểm của bảng"
             self.fields = {
-                _APART: FormField(_APART, "offer", label, value=self._apart)
+                _SEPARATE_SEASON_FIELD: FormField(
+                    _SEPARATE_SEASON_FIELD, "offer", label, value=self._separate_season
+                )
             } | self.fields
         if any(row.text_in("award") or row.text_in("grade") for row in self._rows):
             self.left_out.append("Đề nghị khen thưởng, xếp loại: ghi sau, theo biên bản, tờ trình")
@@ -150,7 +162,7 @@ class SummarySeason:
 
     def _ask(self, name: str, label: str, hint: str = "", default: str = "") -> str:
         """Ask for a line, and return it; empty if it is not there yet."""
-        value = self._said.get(name, default)
+        value = self._answers.get(name, default)
         self.fields[name] = FormField(name, "line", label, hint, required=True, value=value)
         try:
             return a_text(value) if value else self._add_fault(name, "còn để trống")
@@ -165,12 +177,13 @@ class SummarySeason:
         """Return the only choice, or ask for one."""
         if len(choices) == 1:
             return next(iter(choices))
-        kind, value = "radio" if len(choices) <= _MOST_BUTTONS else "select", self._said.get(name)
+        kind = "radio" if len(choices) <= _MOST_BUTTONS else "select"
+        value = self._answers.get(name) or ""
         groups = (ChoiceGroup("", choices),)
-        self.fields[name] = FormField(name, kind, label, "", True, value or "", groups=groups)  # noqa: FBT003
-        return value if value in choices and value else self._add_fault(name, "chưa chọn")
+        self.fields[name] = FormField(name, kind, label, required=True, value=value, groups=groups)
+        return value if value and value in choices else self._add_fault(name, "chưa chọn")
 
-    def _paper(self, name: str, label: str, example: str, proposed: str = "") -> DocumentRef:
+    def _ask_document(self, name: str, label: str, example: str, proposed: str = "") -> DocumentRef:
         """Ask for a document's citation with its date; until valid, return a placeholder."""
         line = self._ask(name, label, f"Ghi cả ngày, như: {example}/{self._year}.", proposed)
         day = printed_day(line)
@@ -181,96 +194,107 @@ class SummarySeason:
         return DocumentRef(printed=line, date=day, **printed_number(line))
 
     @contextmanager
-    def _refusals(self) -> Iterator[None]:
+    def _collecting_refusals(self) -> Iterator[None]:
         """Catch a refused command, and add its messages to `faults`."""
         try:
             yield
         except (Refused, Conflict, NotAllowed, Unknown) as refusal:
             errors = [error.says for error in getattr(refusal, "errors", ())] or [refusal.says]
-            self.faults += map(NamesView(self._names, {}).within, dict.fromkeys(errors))
+            self.faults += map(NamesView(self._names, {}).replace_codes, dict.fromkeys(errors))
 
     # The season and its regulation
 
-    def _open(self, chosen_rules: Regulation | None, typed_awards: Sequence[TypedAward]) -> bool:
+    def _find_or_open_season(
+        self, chosen_rules: Regulation | None, typed_awards: Sequence[TypedAward]
+    ) -> bool:
         """Find or open the season; False while it is not known which."""
-        ledger, years = self._ledger, self._head.years
+        ledger = self._ledger
+        years = self._head.years or self._ask_years()
         if not years:
-            answer = self._ask("keep-year", "Năm thi đua", "Như 2026, hoặc 2025-2026.")
-            years = [*map(int, re.findall(r"20\d\d", answer))]
-            is_year = re.fullmatch(r"20\d\d(?: ?[-–] ?20\d\d)?", answer)
-            if not is_year or years[-1] - years[0] != len(years) - 1:
-                return bool(self._add_fault("keep-year", "ghi như 2026, hoặc 2025-2026"))
+            return False
         councils = ledger.states(Council)
         own_councils = (
             code
             for code, state in councils.items()
-            if state.standing_body(ledger.today()) == self._by.body
+            if state.standing_body(ledger.today()) == self._actor.body
         )
         council = self._choose(
             "keep-council", "Hội đồng", {code: self._names[code] for code in own_councils}
         )
         if not council:
             return False
-        self._year, seasons = years[-1], ledger.states(Season)
+        self._year = years[-1]
+        seasons = ledger.states(Season)
         own_seasons = {
             code: season
             for code, season in seasons.items()
             if season.council == council and season.starts_on
         }
-        days = {
+        years_by_season = {
             code: [d.year for d in (season.starts_on, season.ends_on) if d]
             for code, season in own_seasons.items()
         }
         same_years = {
             code: own_seasons[code].name or code
             for code in own_seasons
-            if days[code] == [years[0], years[-1]]
+            if years_by_season[code] == [years[0], years[-1]]
         }
-        if same_years and not self._apart:
+        if same_years and not self._separate_season:
             self.season = self._choose("keep-season", "Năm thi đua", same_years)
         else:
-            founding_day = councils[council].from_day or date.min
-            month = (
-                (founding_day.month if founding_day.month > 1 else _SCHOOL_BEGINS)
-                if years[1:]
-                else 1
-            )
-            first = date(years[0], month, 1)
+            first = _season_start(years, councils[council])
             adopted_ids = [
                 adoption.regulation
                 for season in own_seasons.values()
                 for adoption in season.regulations
             ]
-            if not (
-                regulation := self._regulation(
-                    council, first, chosen_rules, typed_awards, adopted_ids
-                )
-            ):
+            regulation = self._regulation(council, first, chosen_rules, typed_awards, adopted_ids)
+            if not regulation:
                 return False
-            new = first_year(first)
-            code = str(first.year)
-            new["name"] += f" (bảng {len(same_years) + 1})" if same_years else ""
-            self._offers_apart = True
-            self.season = code if code not in seasons else code_from_name(new["name"], seasons)
-            self.series.put(
-                "season.open", code=self.season, name=new["name"], kind=new["kind"],
-                starts_on=first, ends_on=typed_day(new["ends_on"]), council=council,
-                regulation=regulation, on=max(first, self._since),
-            )  # fmt: skip
-            rules_title = ledger.regulations.title(regulation)
-            span = f"từ {new['starts_on']} đến {new['ends_on']}"
-            self.records.append(f"Mở {new['name']}, {span}, theo {rules_title}")
+            suffix = f" (bảng {len(same_years) + 1})" if same_years else ""
+            self._open_new(council, first, regulation, suffix, seasons)
         if not self.season:
             return False
         self._season = season = ledger.state(Season, self.season)
-        self._first = season.within(date.min)
-        self._rules = ledger.regulations.of(season, season.within(ledger.today()))
-        self._offers_apart |= self._rules.is_shipped
-        if not self._rules.scoring.self and SummaryScores(self._rows[:1], with_own=True).own:
+        self._first_day = season.clamp_date(date.min)
+        self._rules = ledger.regulations.for_season(season, season.clamp_date(ledger.today()))
+        self._offers_separate_season |= self._rules.is_shipped
+        if (
+            not self._rules.scoring.self
+            and SummaryScores(self._rows[:1], with_own=True).self_score_column
+        ):
             self.left_out.append(f"Điểm tự chấm: {self._rules.title} không có bước tự chấm")
         if chosen_rules and chosen_rules.id != self._rules.id and not self.new_rules:
             self.left_out.append(f"Mốc đã dùng để soát: {season.name} theo {self._rules.title}")
         return True
+
+    def _ask_years(self) -> list[int]:
+        """Ask for the season's year, or two consecutive years; empty until the answer is valid."""
+        answer = self._ask("keep-year", "Năm thi đua", "Như 2026, hoặc 2025-2026.")
+        years = [*map(int, re.findall(r"20\d\d", answer))]
+        is_year = re.fullmatch(r"20\d\d(?: ?[-–] ?20\d\d)?", answer)
+        if not is_year or years[-1] - years[0] != len(years) - 1:
+            self._add_fault("keep-year", "ghi như 2026, hoặc 2025-2026")
+            return []
+        return years
+
+    def _open_new(
+        self, council: str, first: date, regulation: str, suffix: str, seasons: Mapping[str, Season]
+    ) -> None:
+        """Plan a season that starts on `first`, with `suffix` added to its usual name."""
+        new = first_season_defaults(first)
+        name = new["name"] + suffix
+        code = str(first.year)
+        self._offers_separate_season = True
+        self.season = code if code not in seasons else code_from_name(name, seasons)
+        self.series.put(
+            "season.open", code=self.season, name=name, kind=new["kind"],
+            starts_on=first, ends_on=typed_day(new["ends_on"]), council=council,
+            regulation=regulation, on=max(first, self._role_start_day),
+        )  # fmt: skip
+        rules_title = self._ledger.regulations.title(regulation)
+        span = f"từ {new['starts_on']} đến {new['ends_on']}"
+        self.records.append(f"Mở {name}, {span}, theo {rules_title}")
 
     def _regulation(
         self,
@@ -282,7 +306,7 @@ class SummarySeason:
     ) -> str:
         """Return the regulation of a new season; if none serves, issue what was typed."""
         regulations = self._ledger.regulations
-        if chosen_rules and chosen_rules.id != TYPED and not self._apart:
+        if chosen_rules and chosen_rules.id != TYPED_RULES_ID and not self._separate_season:
             return chosen_rules.id
         issued_ids = (
             issue.code(1)
@@ -290,30 +314,30 @@ class SummarySeason:
             if issue.council in {None, council}
         )
         titles = {code: regulations.title(code) for code in (*issued_ids, *adopted_ids)}
-        if titles and not self._apart:
+        if titles and not self._separate_season:
             return self._choose("keep-regulation", "Quy định của năm này", titles)
         example = "Quyết định số 1/QĐ-UBND ngày 05/01"
-        paper = self._paper("keep-rules", "Văn bản ban hành quy chế thi đua", example)
+        paper = self._ask_document("keep-rules", "Văn bản ban hành quy chế thi đua", example)
         if not paper.symbol:
             self._add_fault("keep-rules", "cần có số và ký hiệu, như 1/QĐ-UBND")
         scores = SummaryScores(self._rows[:1], with_own=True)
-        headless = self._said.get("keep-headless", "")
-        if scores.review:
+        headless = self._answers.get("keep-headless", "")
+        if scores.review_column:
             label = "Cụm, khối không có trưởng: Thường trực Hội đồng chấm"
             self.fields["keep-headless"] = FormField(
                 "keep-headless", "offer", label, value=headless
             )
-        draft = typed_draft(self._ledger, paper, first, typed_awards)
-        draft.set("scoring.0.scoring.self", "1" if scores.own else "")
+        draft = draft_from_awards(self._ledger, paper, first, typed_awards)
+        draft.set("scoring.0.scoring.self", "1" if scores.self_score_column else "")
         draft.set("scoring.0.scoring.agreed", "")
         draft.set("scoring.0.scoring.review", "" if headless else "1")
-        written_draft = WrittenDraft(draft)
-        if written_draft.faults or not (rules := written_draft.checked.rules):
+        written_draft = GeneratedFile(draft)
+        if written_draft.faults or not (rules := written_draft.check_result.rules):
             self.faults += (
                 f"Quy chế: {says}" for faults in written_draft.faults.values() for says in faults
             )
             return ""
-        on = max(first, paper.date or first, self._since)
+        on = max(first, paper.date or first, self._role_start_day)
         self.series.put(
             "regulation.issue", text=written_draft.text, council=council, document=paper, on=on
         )
@@ -324,14 +348,14 @@ class SummarySeason:
 
     # Units and clusters
 
-    def _enrol(self) -> list[_Card]:
+    def _enrol(self) -> list[_UnitScores]:
         """Enrol the table's units as a list of units would; nothing while a name is unclear."""
         cluster_by_unit = {
             spelling(name): cluster for name, cluster, _ in units_listed(self._ledger, self.season)
         }
         file_rows, tables = [], [*dict.fromkeys(row.table for row in self._rows)]
         for index, row in enumerate(self._rows):
-            sheet, unit_column = row.table.sheet.name, min(row.table.columns.all_of("unit"))
+            sheet, unit_column = row.table.sheet.name, min(row.table.columns.indexes_of("unit"))
             cluster = row.cluster or cluster_by_unit.get(spelling(row.unit))
             label = "Tên cụm, khối" + (f" của trang «{sheet}»" if tables[1:] else "")
             cluster = cluster or self._ask(f"keep-cluster-{tables.index(row.table)}", label)
@@ -347,13 +371,14 @@ class SummarySeason:
                 for column in (c for c in UNIT_LIST.columns if c.name in cells):
                     cells[column.name] = column.reader(str(cells[column.name]), Answers())
             except BadCell as bad:
-                self.faults.append(str(row.at(unit_column, bad.says)))
+                self.faults.append(str(row.fault_at(unit_column, bad.says)))
         if self.faults:
             return []
         changes = UnitChanges(
-            self._ledger, FileTable(UNIT_LIST, tuple(file_rows), named=tables[0].file), self.season,
-            by=self._by, answers=parse_answers(self._said, preview := Preview()),
-            terms=ListTerms(self._first, self._table.printed, file=self._file),
+            self._ledger, FileTable(UNIT_LIST, tuple(file_rows), file_name=tables[0].file),
+            self.season,
+            by=self._actor, answers=parse_answers(self._answers, preview := Preview()),
+            terms=ListTerms(self._first_day, self._table_document.printed, file=self._file),
         )  # fmt: skip
         self.faults += (str(fault) for fault in changes.faults if not fault.asked)
         for question in (f.asked for f in (*preview.answered.values(), *changes.faults) if f.asked):
@@ -362,165 +387,219 @@ class SummarySeason:
             return []
         changes.answers = Answers()  # nothing of the list was chosen on a preview
         changes.record(None)
-        if changes.changed:
-            self.records.append(f"Đơn vị vào cụm, khối từ {viet_day(self._first)}, theo bảng này")
+        if changes.has_changes:
+            self.records.append(
+                f"Đơn vị vào cụm, khối từ {viet_day(self._first_day)}, theo bảng này"
+            )
         self.units = {unit.name: unit.changes for unit in changes.units.values()}
-        cards = [_Card(self._rows[row["n"]], unit, cluster) for row, unit, cluster in changes.rows]
+        cards = [
+            _UnitScores(self._rows[row["n"]], unit, cluster) for row, unit, cluster in changes.rows
+        ]
         for card in cards:
             unit = changes.units[card.unit]
             self._names |= {card.unit: unit.name, card.cluster: unit.cluster}
-        first = {card.unit: card for card in cards[::-1]}
-        if twice := [card.row for card in cards if card is not first[card.unit]]:
-            raise Refused(f"{list_names(twice)}: đơn vị này đã có ở một dòng khác")
+        first_cards = {card.unit: card for card in reversed(cards)}
+        if repeated_rows := [card.row for card in cards if card is not first_cards[card.unit]]:
+            raise Refused(f"{list_names(repeated_rows)}: đơn vị này đã có ở một dòng khác")
         return cards
 
     # Criteria and points
 
-    def _score(self, cards: Sequence[_Card]) -> None:
+    def _score(self, cards: Sequence[_UnitScores]) -> None:
         """Ask for papers, reviewers and reasons; with all of them, add the acts on the cards."""
         scores, criteria = {}, dict[str, list[Any]]()
         for rows in group_rows(self._rows, by_sheet):
             scores[rows[0].table] = SummaryScores(rows, with_own=self._rules.scoring.self)
-        if not any(table_scores.own or table_scores.review for table_scores in scores.values()):
+        if not any(
+            table_scores.self_score_column or table_scores.review_column
+            for table_scores in scores.values()
+        ):
             raise Refused("bảng không có cột điểm tự chấm hay điểm của cụm, khối")
-        sets = [s for s in self._ledger.states(CriteriaSet, self.season).values() if s.latest]
+        sets = [
+            criteria_set
+            for criteria_set in self._ledger.states(CriteriaSet, self.season).values()
+            if criteria_set.latest_version
+        ]
         leaves = {}
         for card in cards:
             table_scores = scores[card.row.table]
-            own_sets = (s for s in sets if s.code(2) == card.cluster and s.covers(card.unit))
-            if criteria_set := max(
-                own_sets, key=lambda s: len(s.sets[s.latest].units), default=None
-            ):
+            if criteria_set := _covering_criteria(sets, card):
                 leaves[card.unit] = criteria_set.leaves(card.unit)
-            else:
+            else:  # the ledger has no criteria for this unit, so make them from the table
                 new = criteria.setdefault(
                     card.cluster, table_scores.criteria(self._scale(table_scores))
                 )
                 leaves[card.unit] = {c.code: Leaf(c.type, c.max, "SELF", c.name) for c in new}
             self._compare(card, table_scores, leaves[card.unit])
-            if columns := table_scores.left_out(by_group=len(leaves[card.unit]) > 1):
+            if columns := table_scores.unused_columns(by_group=len(leaves[card.unit]) > 1):
                 self.left_out.append(f"Các cột {', '.join(columns)}")
         self.left_out[:] = dict.fromkeys(self.left_out)
         if changed_cards := [card for card in cards if card.differs]:
             label = f"Bảng khác sổ ở {list_names([card.row for card in changed_cards])}. Đó là"
-            if not (later := self._choose("keep-later", label, _LATER)):
+            if not (later := self._choose("keep-later", label, _DIFFERENCE_CHOICES)):
                 return
             if later == "correct":
                 reason = self._ask("keep-mistake", "Lý do sửa sai")
                 for card in changed_cards if reason else ():
-                    with self._refusals():
+                    with self._collecting_refusals():
                         self._correct(card, reason)
                 cards = [card for card in cards if not card.differs]
-        self._record([card for card in cards if card.own or card.review], criteria)
+        self._record([card for card in cards if card.self_score or card.review], criteria)
 
     def _scale(self, scores: SummaryScores) -> Decimal | None:
-        """Return the maximum total, from the regulation, the table or the clerk; None if unset."""
+        """Return the maximum total, from the regulation, the table or the clerk.
+
+        None until the clerk gives it, or if the regulation has none and the table has groups.
+        Raises Refused if the table's scale or best score is at most half the regulation's total.
+        """
         if isinstance(total := self._rules.scale.total, Decimal):
             top = scale_in(scores.table) or max(
                 max(row.figures.values(), default=0) for row in self._rows
             )
             if top * 2 <= total:
                 says = f"điểm của bảng chỉ đến {viet_whole(Decimal(top))}, mà quy định của năm này"
-                self._offers_apart = True
+                self._offers_separate_season = True
                 raise Refused(f"{says} có thang {viet_whole(total)}; hãy chọn mở một năm riêng")
             return total
-        if scores.groups or (scale := scale_in(scores.table)):
-            return None if scores.groups else scale
+        if scores.groups:
+            return None
+        if scale := scale_in(scores.table):
+            return scale
         try:
             return points(self._ask("keep-scale", "Tổng điểm tối đa", "Như 100."), Answers(","))
         except BadCell as bad:
             self._add_fault("keep-scale", bad.says)
             return None
 
-    def _compare(self, card: _Card, scores: SummaryScores, leaves: Mapping[str, Leaf]) -> None:
+    def _compare(
+        self, card: _UnitScores, scores: SummaryScores, leaves: Mapping[str, Leaf]
+    ) -> None:
         """Store in `card` the row's points that the ledger lacks or has differently."""
-        state, row = self._card(card), card.row
-        lacking = []
-        leaves = {code: leaves.get(code, leaf) for code, leaf in state.leaves.items()} or leaves
-        for column, layer in ((scores.own, Layer.SELF), (scores.review, Layer.REVIEW)):
-            new: LinePoints | None = {}
-            if column and column.at in row.figures:
-                new = scores.points(row, column, leaves)
-                if new is None and state.sum(layer)[0] != row.figures[column.at]:
-                    says = "sổ chấm theo các tiêu chí mà bảng này không có; hãy ghi ở phiếu điểm"
-                    self.faults.append(str(row.at(column.at, f"{row.unit}: {says}")))
-            lacking.append(new or {})
-        self_score, review = lacking
-        card.stated = review
-        card.stage, sent_points = state.stage, state.figures(Layer.SELF)
-        is_unreviewed = not state.leaves or state.stage in {CardStage.SUBMITTED, CardStage.RETURNED}
-        card.own = (
-            self_score if self_score != sent_points or state.stage is CardStage.RETURNED else {}
-        )
-        card.before = card.own or state.figures(Layer.REVIEW)
-        card.review = review if is_unreviewed or review != card.before else {}
-        card.differs = bool((card.own and sent_points) or (card.review and not is_unreviewed))
+        state, row = self._scorecard(card), card.row
+        if state.leaves:  # a submitted scorecard keeps the criteria that it was scored on
+            leaves = {code: leaves.get(code, leaf) for code, leaf in state.leaves.items()}
 
-    def _correct(self, card: _Card, reason: str) -> None:
-        """Correct the events that gave a scorecard its wrong points, the latest first."""
-        submission, *events = self._entries(card)
-        old_card = self._card(card)
-        first = card.own or old_card.figures(Layer.SELF)
-        steps = [e for e in events if isinstance(e.facts, CriterionAdjusted)]
-        last = {e.facts.criterion: e for e in steps}
-        if card.stated and old_card.stage not in {CardStage.SUBMITTED, CardStage.RETURNED}:
-            for wrong in (e for e in steps[::-1] if e is last[e.facts.criterion]):
-                code, right = wrong.facts.criterion, card.stated[wrong.facts.criterion]
-                is_only = sum(e.facts.criterion == code for e in steps) == 1
-                if right == wrong.facts.before or (is_only and right == first.get(code)):
-                    self.series.put(
-                        "event.declare-error",
-                        position=wrong.position,
-                        reason=reason,
-                        along="DEPENDENT",
-                    )
-                elif right != wrong.facts.after:
-                    self._replace("cluster.adjust", wrong, {code: right}, reason)
-        elif card.stated:
-            card.differs, card.own = False, {}  # its first review follows, as for any card
-        if submission.facts.entered_by:
+        def row_points(column: FigureColumn | None, layer: Layer) -> LinePoints:
+            """Return a column's points by criterion; empty if blank or not divisible by them."""
+            if not column or column.column_index not in row.figures:
+                return {}
+            line_points = scores.points(row, column, leaves)
+            if line_points is not None:
+                return line_points
+            ledger_total, _ = state.total_and_missing(layer)
+            if ledger_total != row.figures[column.column_index]:
+                says = "sổ chấm theo các tiêu chí mà bảng này không có; hãy ghi ở phiếu điểm"
+                self.faults.append(str(row.fault_at(column.column_index, f"{row.unit}: {says}")))
+            return {}
+
+        self_score = row_points(scores.self_score_column, Layer.SELF)
+        card.table_review = review = row_points(scores.review_column, Layer.REVIEW)
+        card.stage = state.stage
+        sent_points = state.figures(Layer.SELF)
+        is_unreviewed = not state.leaves or state.stage in {CardStage.SUBMITTED, CardStage.RETURNED}
+        needs_submission = self_score != sent_points or state.stage is CardStage.RETURNED
+        card.self_score = self_score if needs_submission else {}
+        card.points_before = card.self_score or state.figures(Layer.REVIEW)
+        card.review = review if is_unreviewed or review != card.points_before else {}
+        changes_self_score = bool(card.self_score and sent_points)
+        changes_review = bool(card.review) and not is_unreviewed
+        card.differs = changes_self_score or changes_review
+
+    def _correct(self, card: _UnitScores, reason: str) -> None:
+        """Correct the events behind a scorecard's wrong points: adjustments, then the submission.
+
+        Review points that still differ after that get new adjustments.
+        """
+        submission, *events = self._events_since_submission(card)
+        old_card = self._scorecard(card)
+        initial_points = card.self_score or old_card.figures(Layer.SELF)
+        adjustments = [event for event in events if isinstance(event.facts, CriterionAdjusted)]
+        adjusted_codes = {event.facts.criterion for event in adjustments}
+        is_reviewed = old_card.stage not in {CardStage.SUBMITTED, CardStage.RETURNED}
+        if card.table_review and is_reviewed:
+            self._correct_adjustments(card, adjustments, initial_points, reason)
+        elif card.table_review:
+            card.differs, card.self_score = False, {}  # its first review follows, as for any card
+        if submission.facts.entered_by:  # there is no self-score: a reviewer gave the first points
             unadjusted_points = {
-                line: figure for line, figure in card.stated.items() if line not in last
+                line: figure
+                for line, figure in card.table_review.items()
+                if line not in adjusted_codes
             }
             if any(
-                self._card(card).figures(Layer.REVIEW)[line] != figure
+                self._scorecard(card).figures(Layer.REVIEW)[line] != figure
                 for line, figure in unadjusted_points.items()
             ):
                 self._replace("scorecard.enter", submission, unadjusted_points, reason)
-        elif first != old_card.figures(Layer.SELF):
-            review_points = self._card(card).figures(Layer.REVIEW)
+        elif initial_points != old_card.figures(Layer.SELF):
+            review_points = self._scorecard(card).figures(Layer.REVIEW)
             changed_codes = (
-                line for line in first if first[line] != old_card.own.get(line) and line not in last
+                line
+                for line in initial_points
+                if initial_points[line] != old_card.own.get(line) and line not in adjusted_codes
             )
+            # Keep the review's points as they are if the table agrees with them on these criteria.
             keep = all(
-                card.stated.get(line) in {None, review_points.get(line)} for line in changed_codes
+                card.table_review.get(line) in {None, review_points.get(line)}
+                for line in changed_codes
             )
-            self._replace("cluster.submit-scores", submission, first, reason, keep_stated=keep)
+            self._replace(
+                "cluster.submit-scores", submission, initial_points, reason, keep_stated=keep
+            )
         self._add_omitted(card, [submission, *events], reason)
         self._report_correction(card, old_card)
 
-    def _entries(self, card: _Card) -> Sequence[AnyRecorded]:
+    def _correct_adjustments(
+        self,
+        card: _UnitScores,
+        adjustments: Sequence[AnyRecorded],
+        initial_points: LinePoints,
+        reason: str,
+    ) -> None:
+        """Void or replace each criterion's last adjustment if it is wrong, the latest first."""
+        last_adjustments = {event.facts.criterion: event for event in adjustments}
+        for event in reversed(adjustments):
+            code = event.facts.criterion
+            if event is not last_adjustments[code]:
+                continue
+            right_points = card.table_review[code]
+            is_only = sum(other.facts.criterion == code for other in adjustments) == 1
+            is_needless = right_points == event.facts.before or (
+                is_only and right_points == initial_points.get(code)
+            )
+            if is_needless:  # without it, the criterion has the table's points
+                self.series.put(
+                    "event.declare-error", position=event.position, reason=reason, along="DEPENDENT"
+                )
+            elif right_points != event.facts.after:
+                self._replace("cluster.adjust", event, {code: right_points}, reason)
+
+    def _events_since_submission(self, card: _UnitScores) -> Sequence[AnyRecorded]:
         """Return a scorecard's latest submission and the review events after it.
 
         Raises Refused if anything else has happened to the scorecard since.
         """
-        events = standing(self._ledger.journal.history(self._card(card).stream))
+        events = standing(self._ledger.journal.history(self._scorecard(card).stream))
         start = [n for n, e in enumerate(events) if isinstance(e.facts, SelfScoreSubmitted)][-1]
-        if not all(isinstance(event.facts, _OF_A_TABLE) for event in events[start + 1 :]):
+        if not all(isinstance(event.facts, _REVIEW_EVENTS) for event in events[start + 1 :]):
             raise Refused(f"phiếu của {card.unit} đã có việc khác; hãy sửa sai ở lịch sử của phiếu")
         return events[start:]
 
-    def _report_correction(self, card: _Card, old_card: Scorecard) -> None:
+    def _report_correction(self, card: _UnitScores, old_card: Scorecard) -> None:
         for layer, name in ((Layer.SELF, "tự chấm"), (Layer.REVIEW, "đã chấm")):
             old = old_card.figures(layer)
-            new = self._card(card).figures(layer)
+            new = self._scorecard(card).figures(layer)
             if old != new and (card.differs or layer is Layer.SELF):
                 self._report(card, f"Sửa sai điểm {name}: {_total(old)} thành {_total(new)}")
 
-    def _add_omitted(self, card: _Card, events: Sequence[AnyRecorded], reason: str) -> None:
+    def _add_omitted(self, card: _UnitScores, events: Sequence[AnyRecorded], reason: str) -> None:
         """Add adjustments for the points that still differ, dated and cited as the last review."""
-        now = self._card(card).figures(Layer.REVIEW)
-        omitted_points = {c: p for c, p in card.stated.items() if card.differs and p != now.get(c)}
+        now = self._scorecard(card).figures(Layer.REVIEW)
+        omitted_points = {
+            criterion: points
+            for criterion, points in card.table_review.items()
+            if card.differs and points != now.get(criterion)
+        }
         if omitted_points:
             reviews = (
                 event
@@ -529,7 +608,8 @@ class SummarySeason:
             )
             review = [events[0], *reviews][-1]
             paper = review.source or next(iter(getattr(review.facts, "documents", ())), None)
-            self.records += [] if paper else [f"Điểm sửa của {card.row.unit}, theo bảng này"]
+            if not paper:
+                self.records.append(f"Điểm sửa của {card.row.unit}, theo bảng này")
             lines = [
                 {"unit": card.unit, "seen": now[line["criterion"]], **line}
                 for line in _lines(omitted_points)
@@ -537,10 +617,10 @@ class SummarySeason:
             self.series.put(
                 "cluster.adjust", season=self.season, cluster=card.cluster, lines=lines,
                 reason=f"Sửa sai: {reason}", **_envelope(review),
-                documents=[paper or self._table],
+                documents=[paper or self._table_document],
             )  # fmt: skip
 
-    def _card(self, card: _Card) -> Scorecard:
+    def _scorecard(self, card: _UnitScores) -> Scorecard:
         return self._ledger.state(Scorecard, self.season, card.unit)
 
     def _replace(
@@ -554,12 +634,13 @@ class SummarySeason:
     ) -> None:
         """Replace the event `wrong` in place (ADR 51) by the same request with `right` points."""
         request = request_of(self._ledger, ACTIONS[act], [wrong])
-        fields = request | typed_into(ACTIONS[act].body, request) | _envelope(wrong)
+        fields = request | values_for_model(ACTIONS[act].body, request) | _envelope(wrong)
         if wrong.represented is Role.MEMBER:  # the act itself names the unit
             fields |= {"on_behalf_of": None, "represented": None}
         for line in fields["lines"]:
             line["points"] = right.get(line["criterion"], line.get("points"))
-            line.update({"seen": wrong.facts.before} if act == "cluster.adjust" else {})
+            if act == "cluster.adjust":
+                line["seen"] = wrong.facts.before
         fields["corrects"] = {
             "position": wrong.position,
             "reason": reason,
@@ -568,94 +649,108 @@ class SummarySeason:
         names = {*ACTIONS[act].parameters, *ACTIONS[act].body.model_fields} & fields.keys()
         self.series.put(act, **{name: fields[name] for name in names})
 
-    def _record(self, cards: Sequence[_Card], criteria: Mapping[str, Sequence[Any]]) -> None:
+    def _record(self, cards: Sequence[_UnitScores], criteria: Mapping[str, Sequence[Any]]) -> None:
         """Plan the criteria, self-scores and reviews, once all their questions are answered."""
-        head, self_paper, review = self._head, None, None
-        if any(card.own for card in cards):
-            self_paper = self._paper("keep-own", "Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11")
-        if reviewed_cards := [card for card in cards if card.review]:
-            default_title = head.paper or (
-                f"{head.title} ngày {viet_day(head.day)}" if head.day else ""
+        reviewed_cards = [card for card in cards if card.review]
+        self_paper = review = None
+        if any(card.self_score for card in cards):
+            self_paper = self._ask_document(
+                "keep-own", "Văn bản tự chấm", "Bảng tự chấm điểm ngày 16/11"
             )
-            label, example = "Văn bản của nơi chấm điểm", "Biên bản số 3/BB-KTĐ ngày 25/11"
-            review = self._paper("keep-review", label, example, default_title)
-            review = review.model_copy(update={"file": self._file})
+        if reviewed_cards:
+            review = self._ask_review_document()
         days = [paper.date for paper in (self_paper, review) if paper and paper.date]
         if self.is_ready and days != sorted(days):
             self._add_fault("keep-review", "ngày chấm ở trước ngày tự chấm")
-        days = days or [self._first]
-        by_head = [*criteria] if self._rules.is_shipped else []  # only a head issues criteria there
+        days = days or [self._first_day]
+        criteria_day, review_day = days[0], days[-1]
+        # Under a regulation that is shipped with the program, only a head issues criteria.
+        by_head = [*criteria] if self._rules.is_shipped else []
         heads = {
-            code: self._reviewer(code, days[-1])
+            code: self._reviewer(code, review_day)
             for code in (*by_head, *(card.cluster for card in reviewed_cards))
         }
-        reason, missing = self._reasons(reviewed_cards)
+        reason, missing = self._ask_reasons(reviewed_cards)
         issuer = self._issuer() if criteria else None
         if not self.is_ready:
             return
         for cluster, unit in heads.items():
-            self._appoint(cluster, unit, days[-1])
+            self._appoint(cluster, unit, review_day)
         for cluster, lines in criteria.items():
-            author = self._holder(cluster, days[0]) if by_head else None
+            head = self._head_unit(cluster, criteria_day) if by_head else None
             self.series.put(
                 "criteria.issue", season=self.season, cluster=cluster, group=WHOLE_CLUSTER,
-                criteria=lines, document=self._table, on=days[0], on_behalf_of=author or issuer,
-                represented=author and "HEAD", source=author and self._table,
+                criteria=lines, document=self._table_document, on=criteria_day,
+                on_behalf_of=head or issuer,
+                represented=head and "HEAD", source=head and self._table_document,
             )  # fmt: skip
             description = "; ".join(f"{line.name} ({viet_whole(line.max)} điểm)" for line in lines)
             self.records.append(f"Tiêu chí của {self._names[cluster]}: {description}")
         for cluster in dict.fromkeys(card.cluster for card in cards):
             cluster_cards = [card for card in cards if card.cluster == cluster]
-            with self._refusals():
-                if self_paper and (to_submit := [card for card in cluster_cards if card.own]):
+            with self._collecting_refusals():
+                if self_paper and (
+                    to_submit := [card for card in cluster_cards if card.self_score]
+                ):
                     self._submit(to_submit, self_paper)
                 if review and (to_review := [card for card in cluster_cards if card.review]):
                     self._review(to_review, review, heads[cluster], reason, missing)
-        self.records += (
-            [f"Điểm tự chấm, ghi thay từng đơn vị, theo {self_paper.printed}"] if self_paper else []
-        )
-        author_note = (
-            "ghi thay trưởng cụm, khối" if self._rules.scoring.review else "của Thường trực"
-        )
-        self.records += [f"Điểm đã chấm, {author_note}, theo {review.printed}"] if review else []
+        self._report_documents(self_paper, review)
 
-    def _reasons(self, cards: Sequence[_Card]) -> tuple[str, str]:
+    def _ask_review_document(self) -> DocumentRef:
+        """Ask for the review's document, proposing the table's heading; attach the file to it."""
+        heading = self._head
+        dated_title = f"{heading.title} ngày {viet_day(heading.day)}" if heading.day else ""
+        label, example = "Văn bản của nơi chấm điểm", "Biên bản số 3/BB-KTĐ ngày 25/11"
+        document = self._ask_document("keep-review", label, example, heading.paper or dated_title)
+        return document.model_copy(update={"file": self._file})
+
+    def _report_documents(self, self_paper: DocumentRef | None, review: DocumentRef | None) -> None:
+        if self_paper:
+            self.records.append(f"Điểm tự chấm, ghi thay từng đơn vị, theo {self_paper.printed}")
+        if review:
+            signer = (
+                "ghi thay trưởng cụm, khối" if self._rules.scoring.review else "của Thường trực"
+            )
+            self.records.append(f"Điểm đã chấm, {signer}, theo {review.printed}")
+
+    def _ask_reasons(self, cards: Sequence[_UnitScores]) -> tuple[str, str]:
         """Ask why points changed, and why self-scores are missing, where the table does not say."""
         reason = missing = ""
-        changed_cards = (c for c in cards if c.before and c.before != c.review)
+        changed_cards = (c for c in cards if c.points_before and c.points_before != c.review)
         if silent := [card.row for card in changed_cards if not card.row.text_in(REASON)]:
             hint = f"Bảng không ghi lý do cho {list_names(silent)}."
             reason = self._ask("keep-reason", "Lý do thay đổi điểm", hint)
-        unsent = [c.row for c in cards if not c.before and c.stage is CardStage.EMPTY]
+        unsent = [c.row for c in cards if not c.points_before and c.stage is CardStage.EMPTY]
         if unsent and self._rules.scoring.self:
             hint = f"Sổ sẽ ghi là không gửi điểm tự chấm: {list_names(unsent)}."
             missing = self._ask("keep-missing", "Vì sao không có điểm tự chấm", hint)
         return reason, missing
 
-    def _holder(self, cluster: str, on: date) -> str | None:
+    def _head_unit(self, cluster: str, on: date) -> str | None:
         state = self._ledger.state(Cluster, cluster)
-        return state.holder("HEAD", self._season.within(on), self.season)
+        return state.holder("HEAD", self._season.clamp_date(on), self.season)
 
     def _reviewer(self, cluster: str, on: date) -> str | None:
-        """Return a cluster's head, as the ledger or the clerk says; None where there are none."""
+        """Return a cluster's head, or ask for one; None if the regulation has no heads."""
         if not self._rules.scoring.review:
             return None
-        roster = self._ledger.state(Cluster, cluster).roster(self._first)
+        roster = self._ledger.state(Cluster, cluster).roster(self._first_day)
         units = {unit: self._names[unit] for unit in roster}
         label = f"Đơn vị trưởng của {self._names[cluster]}"
-        return self._holder(cluster, on) or self._choose(f"keep-head-{cluster}", label, units)
+        return self._head_unit(cluster, on) or self._choose(f"keep-head-{cluster}", label, units)
 
     def _appoint(self, cluster: str, unit: str | None, on: date) -> None:
-        if unit and not self._holder(cluster, on):
+        if unit and not self._head_unit(cluster, on):
             self.series.put(
                 "cluster.assign-leadership", cluster=cluster, unit=unit, role="HEAD",
-                on=max(self._first, self._since), season=self.season, from_day=self._first,
-                to_day=self._season.ends_on,
+                on=max(self._first_day, self._role_start_day), season=self.season,
+                from_day=self._first_day, to_day=self._season.ends_on,
             )  # fmt: skip
             self.units.setdefault(self._names[unit], []).append("Làm trưởng cụm, khối")
 
     def _issuer(self) -> str | None:
-        """Return in whose name the criteria are; None: the head's, or the standing body's."""
+        """Ask which body issues the criteria; None means each head, or the standing body."""
         bodies = (
             {} if self._rules.is_shipped else bodies_of_kinds(self._ledger, [BodyKind.DISTRICT])
         )
@@ -666,18 +761,18 @@ class SummarySeason:
         self.records.append(f"Tiêu chí đứng tên: {bodies.get(issuer)}")
         return None if issuer == "-" else issuer
 
-    def _submit(self, cards: Sequence[_Card], paper: DocumentRef) -> None:
-        lines = [{"unit": card.unit, **line} for card in cards for line in _lines(card.own)]
+    def _submit(self, cards: Sequence[_UnitScores], paper: DocumentRef) -> None:
+        lines = [{"unit": card.unit, **line} for card in cards for line in _lines(card.self_score)]
         self.series.put(
             "cluster.submit-scores", season=self.season, cluster=cards[0].cluster, lines=lines,
             document=paper, on=paper.date,
         )  # fmt: skip
         for card in cards:
-            self._report(card, f"Tự chấm {_total(card.own)}")
+            self._report(card, f"Tự chấm {_total(card.self_score)}")
 
     def _review(
         self,
-        cards: Sequence[_Card],
+        cards: Sequence[_UnitScores],
         paper: DocumentRef,
         head: str | None,
         reason: str,
@@ -685,22 +780,24 @@ class SummarySeason:
     ) -> None:
         steps, lines = [], list[object]()
         for card in cards:
-            is_first, unit_reason = not card.before, card.row.text_in(REASON) or reason
+            is_first, unit_reason = not card.points_before, card.row.text_in(REASON) or reason
+            # What to record beside the adjustments: first points if there is no self-score, why
+            # that is missing, and whether the review must still be opened and completed.
             steps.append({
                 "unit": card.unit, "first": _lines(card.review) if is_first else (),
                 "unsent": is_first and self._rules.scoring.self,
                 "missing": (is_first and card.stage is CardStage.EMPTY and missing) or None,
-                "opened": bool(card.own) or card.stage is CardStage.SUBMITTED,
+                "opened": bool(card.self_score) or card.stage is CardStage.SUBMITTED,
                 "completed": card.stage is not CardStage.REVIEWED,
             })  # fmt: skip
-            changes = {c: p for c, p in card.review.items() if card.before.get(c, p) != p}
+            changes = {c: p for c, p in card.review.items() if card.points_before.get(c, p) != p}
             common_fields = {"unit": card.unit, "reason": unit_reason}
             lines += [
-                common_fields | line | {"seen": card.before[line["criterion"]]}
+                common_fields | line | {"seen": card.points_before[line["criterion"]]}
                 for line in _lines(changes)
             ]
             change_note = (
-                f", trước là {_total(card.before)}; lý do: {unit_reason}" if changes else ""
+                f", trước là {_total(card.points_before)}; lý do: {unit_reason}" if changes else ""
             )
             self._report(
                 card, f"{'Chấm' if is_first else 'Chấm lại'} {_total(card.review)}{change_note}"
@@ -711,8 +808,25 @@ class SummarySeason:
             represented=head and "HEAD", source=head and paper,
         )  # fmt: skip
 
-    def _report(self, card: _Card, says: str) -> None:
+    def _report(self, card: _UnitScores, says: str) -> None:
         self.units[self._names[card.unit]].append(says)
+
+
+def _season_start(years: Sequence[int], council: Council) -> date:
+    """Return 1 January; for a school year, the first of the council's founding month or August."""
+    if len(years) == 1:
+        return date(years[0], 1, 1)
+    founding_month = (council.from_day or date.min).month
+    return date(years[0], founding_month if founding_month > 1 else _SCHOOL_START_MONTH, 1)
+
+
+def _covering_criteria(sets: Sequence[CriteriaSet], card: _UnitScores) -> CriteriaSet | None:
+    """Return the cluster's criteria set that covers a unit; of several, that naming most units."""
+    cluster_sets = (table for table in sets if table.code(2) == card.cluster)  # 2: its cluster
+    covering_sets = (table for table in cluster_sets if table.covers(card.unit))
+    return max(
+        covering_sets, key=lambda table: len(table.sets[table.latest_version].units), default=None
+    )
 
 
 def _envelope(event: AnyRecorded) -> dict[str, Any]:

@@ -10,12 +10,12 @@ from collections.abc import Callable, Mapping, Sequence
 
 from ledger.kernel import patterns as re
 from ledger.tables.faults import printable_excerpt
-from ledger.tables.headings import plain
-from ledger.tables.prose_lists.prose_names import LEADING
+from ledger.tables.headings import normalised_text
+from ledger.tables.prose_lists.prose_names import LEADER_TITLE
 
 Ask = Callable[[str, Mapping[str, str]], str | None]
 """Asks about a cell, offering labels by key. Returns the chosen key, or None if unanswered."""
-OUT = "bo-qua"
+SKIP_ENTRY = "bo-qua"
 """The answer that an entry is not to be recorded."""
 TITLES = {"truong": "cụm, khối trưởng", "pho": "cụm, khối phó", "thanh-vien": "thành viên"}
 
@@ -42,16 +42,16 @@ _CLOSING = re.compile(r"\s*\((\d{1,3}) đơn vị\)\.?$")
 _BULLET = re.compile(r"^(?:[-–+•*]|\(?\d{1,2}[.)/](?!\d)|[a-zđ]\))\s*")
 _OUTSIDE_BRACKETS = r"(?![^()]*\))"
 _LINES = re.compile(rf"[;\n](?!\(\D){_OUTSIDE_BRACKETS}")
-_COMMAS = re.compile(rf",(?! ?(?i:{LEADING})(?!:)){_OUTSIDE_BRACKETS}")
+_COMMAS = re.compile(rf",(?! ?(?i:{LEADER_TITLE})(?!:)){_OUTSIDE_BRACKETS}")
 # A comma or «và» (and) that is followed by a kind of unit, and so probably starts a new name.
 _BEFORE_KIND = re.compile(
     r"(?:, ?|(?<!HĐND)(?<!đồng nhân dân) và )"
-    rf"(?=(?i:{_KINDS}|{LEADING}:)){_OUTSIDE_BRACKETS}"
+    rf"(?=(?i:{_KINDS}|{LEADER_TITLE}:)){_OUTSIDE_BRACKETS}"
 )
 # Text attached to a name: in brackets, as asterisks, as a title or status, or after a colon.
 _REMARK = re.compile(
-    rf"\s*(?:\(([^()]*)\)|\[([^][]*)\]|(\*+)$|(?:[-–,:] ?| (?=là|{LEADING}))"
-    rf"((?:(?:là|làm|đơn vị|phó) )*(?:{LEADING}|(?<=[-–,:] )(?:(?:trưởng|phó|thành viên)$"
+    rf"\s*(?:\(([^()]*)\)|\[([^][]*)\]|(\*+)$|(?:[-–,:] ?| (?=là|{LEADER_TITLE}))"
+    rf"((?:(?:là|làm|đơn vị|phó) )*(?:{LEADER_TITLE}|(?<=[-–,:] )(?:(?:trưởng|phó|thành viên)$"
     r"|(?:thư ký|thường trực|nhóm trưởng|nhóm phó|mới|đã|từ ngày|sáp nhập)\b)).*)|: (.+))",
     re.IGNORECASE,
 )
@@ -64,27 +64,29 @@ def title_in(text: str) -> str | None:
     >>> title_in("Đơn vị Khối trưởng"), title_in("Phó trưởng cụm"), title_in("Thư ký")
     ('truong', 'pho', None)
     """
-    key = plain(re.sub(r"[()]", " ", text))
+    key = normalised_text(re.sub(r"[()]", " ", text))
     key = "-".join(re.sub(r"\b(?:cum|khoi|don vi|thi dua|lam?|cac)\b", "", key).split())
     if key in {"truong-nam-truoc", "pho-nam-truoc", "vien"}:
         return "thanh-vien"
-    return "pho" if key == "pho-truong" else key if key in TITLES else None
+    if key == "pho-truong":
+        return "pho"
+    return key if key in TITLES else None
 
 
-def asked_title(text: str, ask: Ask) -> str:
-    """Return the title that a cell beside a unit gives it, or `OUT`."""
+def read_or_ask_title(text: str, ask: Ask) -> str:
+    """Return the title that a cell gives its unit, or `SKIP_ENTRY`; "" until answered."""
     question = f"Đơn vị có ghi «{text}» là gì trong cụm, khối?"
-    return title_in(text) or ask(question, TITLES | {OUT: "không ghi đơn vị này"}) or ""
+    return title_in(text) or ask(question, TITLES | {SKIP_ENTRY: "không ghi đơn vị này"}) or ""
 
 
 def units_in(text: str, ask: Ask) -> list[tuple[str, str]]:
     """Return each unit that a cell names, with its title if it has one there."""
     units = []
-    for entry in _names(text, ask):
+    for entry in _split_names(text, ask):
         before, _, after = entry.partition(":")
         title = title_in(before) if after else None
         name, remark_title = without_remarks(after.strip() if title else entry, ask, TITLES)
-        candidates = {"don-vi": "tên đơn vị", OUT: "tên người, không ghi"}
+        candidates = {"don-vi": "tên đơn vị", SKIP_ENTRY: "tên người, không ghi"}
         if not _PERSON.match(name) or ask(f"«{name}» là gì?", candidates) == "don-vi":
             units.append((name, title or remark_title))
     return units
@@ -100,11 +102,12 @@ def without_remarks(entry: str, ask: Ask, titles: Mapping[str, str]) -> tuple[st
         meaning = title_in(says) if titles else None
         meaning = meaning or ask(f"«{says}» ghi kèm tên là gì?", candidates) or ""
         if meaning != "ten":
-            name, title = name.replace(remark[0], "", 1), meaning if meaning in titles else title
+            name = name.replace(remark[0], "", 1)
+            title = meaning if meaning in titles else title
     return name.strip() or entry, title
 
 
-def _names(text: str, ask: Ask) -> Sequence[str]:
+def _split_names(text: str, ask: Ask) -> Sequence[str]:
     """Return the names in a cell; none while the user has yet to say where each one ends."""
     opening = _OPENING.match(text)
     closing = _CLOSING.search(text)
@@ -119,10 +122,10 @@ def _names(text: str, ask: Ask) -> Sequence[str]:
     # After «gồm các xã:», the names may omit «Xã», so it is put back.
     if opening and (kind := opening[2]):
         splits = [
-            tuple(name if _KIND.match(name) else f"{kind.capitalize()} {name}" for name in way)
-            for way in splits
+            tuple(name if _KIND.match(name) else f"{kind.capitalize()} {name}" for name in names)
+            for names in splits
         ]
-    if count and len(fitting := {way for way in splits if len(way) == count}) == 1:
+    if count and len(fitting := {names for names in splits if len(names) == count}) == 1:
         return fitting.pop()
     kinds = [_kind(name.rpartition(": ")[2]) for name in by_kind]
     are_alike = all(kinds) and len({*kinds}) == 1 and not any(map(_ONLY_KIND.fullmatch, by_kind))
@@ -138,7 +141,8 @@ def _names(text: str, ask: Ask) -> Sequence[str]:
         return splits[0]
     splits = [*dict.fromkeys([*splits, (" ".join(list_text.split()),)])]
     candidates = {
-        str(index): f"{len(way)} đơn vị: «{'», «'.join(way)}»" for index, way in enumerate(splits)
+        str(index): f"{len(names)} đơn vị: «{'», «'.join(names)}»"
+        for index, names in enumerate(splits)
     }
     answer = ask(
         f"Ô «{printable_excerpt(' '.join(text.split()))}» ghi những đơn vị nào?", candidates
@@ -159,7 +163,8 @@ def _is_one_name(name: str, kind: str, *, in_list: bool) -> bool:
 
 def _kind(name: str) -> str:
     """Return the kind of unit that a name begins with; places of one level are of one kind."""
-    kind = begins[0].lower() if (begins := _KIND.match(name)) else ""
+    match = _KIND.match(name)
+    kind = match[0].lower() if match else ""
     return next((level for level in _PLACES if kind in level.split("|")), kind)
 
 

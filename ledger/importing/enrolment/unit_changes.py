@@ -17,21 +17,21 @@ from hashlib import sha256
 from typing import NamedTuple
 
 from ledger.acts.act import Desk
-from ledger.acts.lookups import CODED
-from ledger.acts.organising.clusters import admission
-from ledger.acts.organising.new_codes import NewCodes
-from ledger.acts.overrulings import noting_rulings
+from ledger.acts.lookups import KINDS_SHARING_CODES
+from ledger.acts.organising.clusters import admission_event
+from ledger.acts.organising.new_codes import CodeGenerator
+from ledger.acts.overrulings import acts_recording_rulings
 from ledger.acts.policy import SEASON_LOAD, require, resolve
 from ledger.aggregates import KINDS
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster, ClusterKind
-from ledger.aggregates.overruling import CHOSEN
+from ledger.aggregates.overruling import USER_CHOSEN_SUFFIX
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.unit import Unit, UnitInherited, UnitKind
 from ledger.importing.enrolment.officials import (
-    Enrolled,
-    Enrolling,
-    Inviting,
+    EnrolledPerson,
+    EnrolmentPlan,
+    InvitationSettings,
     Newcomer,
     end_sessions_if_invited,
 )
@@ -39,7 +39,7 @@ from ledger.importing.season_files.plan import Plan
 from ledger.journal.journal import Mandate
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor, Role
-from ledger.kernel.events import Chronicle, Event, State, named_at
+from ledger.kernel.events import Chronicle, Event, State, naming_position
 from ledger.kernel.refusals import Conflict, Refused, Unknown
 from ledger.kernel.values import ONE_DAY, DocumentRef, viet_day
 from ledger.ledger import Ledger
@@ -56,11 +56,11 @@ from ledger.questions.organising.issuers import issuer_among, issuer_initials
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads, leaders_called
 from ledger.tables.answers import Answers
-from ledger.tables.candidates import NO, YES, choose
+from ledger.tables.choice_questions import NO, YES, choose
 from ledger.tables.faults import FaultyFiles, FileFault
 from ledger.tables.file_table import FileRow, FileTable
-from ledger.tables.headings import plain
-from ledger.tables.overruling import rulings_said
+from ledger.tables.headings import normalised_text
+from ledger.tables.overruling import describe_all_rulings
 from ledger.text.names import Namesakes, near_names, numbers_differ, spelling, unit_named
 
 _REASON = "Theo danh sách đơn vị mới"
@@ -68,7 +68,7 @@ _RENAMED, _MISSPELT = "ten-moi", "viet-sai"
 """Prefixes of the answers `<prefix>:<code>`: a row renames a known unit, or fixes its spelling."""
 _LEFT_OUT = ""
 """Stands for the code of a unit or cluster that has ended, whose rows are left out."""
-_FEW = 5
+_MAX_OMITTED_UNITS = 5
 """If a list omits at most this many of a cluster's units, a new name may be one of them renamed."""
 _LEADS: tuple[Leads, ...] = ("HEAD", "DEPUTY")
 _KINDS = {
@@ -125,7 +125,7 @@ class UnitChanges:
         Raises NotAllowed unless `by` is of the standing body (secretariat) of the season's
         council.
         """
-        self._ledger, self._table, self._by, self._season = ledger, table, by, season
+        self._ledger, self._table, self._actor, self._season = ledger, table, by, season
         self._today = today = ledger.today()
         self._scope = scope = resolve(ledger, {"season": season}, today)
         require(ledger, SEASON_LOAD.says, SEASON_LOAD.clause, SEASON_LOAD.may, by, today, scope)
@@ -134,28 +134,28 @@ class UnitChanges:
             raise Unknown(f"không có năm thi đua {season}")
         if state.closed:
             raise Refused(f"{state.name} đã kết thúc")
-        self._council, self._last = state.council, state.ends_on
+        self._council, self._last_day = state.council, state.ends_on
         self._plan = Plan(
             ledger.journal.below(
                 Unit.stream_prefix(), Cluster.stream_prefix(), PartyOrganisation.stream_prefix()
             )
         )
-        self._codes = NewCodes(ledger)
+        self._codes = CodeGenerator(ledger)
         self.file, self.answers = table.file, answers
-        self._rulings = rulings_said(answers.preview) if answers.preview else []
+        self._rulings = describe_all_rulings(answers.preview) if answers.preview else []
         self.faults: list[FileFault] = [*table.faults]
         self.remarks: list[str] = [*table.remarks]
         self.warnings: list[str] = []
         self.units: dict[str, ListedUnit] = {}
         self.new_clusters: list[str] = []
         self.shares_party = self.appoints = self._admits = False
-        self.headless = ""
+        self.headless_regulation = ""
         """The regulation's id, if the list names cluster heads but the regulation has none."""
-        self.new_people = 0
-        self.first: int | None = None
+        self.new_people_count = 0
+        self.first_position: int | None = None
         """The position of the first event, once it is recorded."""
-        self._enrolling: Enrolling | None = None
-        self._respelt: dict[str, str] = {}
+        self._enrolling: EnrolmentPlan | None = None
+        self._spelling_messages: dict[str, str] = {}
         """Messages on corrected spellings, by code. Each is shown once, at its first row."""
 
         clusters = [
@@ -169,22 +169,18 @@ class UnitChanges:
             for membership in cluster.memberships
         )
         self._day = day = terms.from_day or (
-            state.within(terms.signed_on or today) if has_members else state.starts_on
+            state.clamp_date(terms.signed_on or today) if has_members else state.starts_on
         )
         paper = terms.document or f"Danh sách đơn vị, {state.name}"
         self._paper = DocumentRef(printed=paper, date=terms.signed_on, file=terms.file)
-        # Only the council or its standing body may appoint. If another body issued the document,
-        # the appointment is recorded in the clerk's own name.
-        council = {state.council: names_now(ledger)[state.council]}
-        self.appointers = council | {by.body: "Nơi khác; Thường trực đứng tên ghi"}
-        issuer = issuer_among(issuer_initials(paper, terms.issuer), council)
-        appointer = terms.appointer if terms.appointer in self.appointers else issuer or by.body
-        self._appointer = appointer if appointer in council else None
+        appointer = self._choose_appointer(state.council, paper, terms)
+        self._appointer = appointer if appointer == state.council else None
         self.terms = terms._replace(from_day=day, document=paper, appointer=appointer)
-        if state.within(day) != day:
+        if state.clamp_date(day) != day:
             self.faults.append(FileFault("Ô «Từ ngày»", 0, "", f"nằm ngoài {state.name}"))
             return
         self._founder = body_above(ledger) if scope.rules.is_shipped else None
+        """On whose behalf clusters change: under a built-in regulation, the higher authority."""
 
         self.rows = rows = self._identify_rows(
             [cluster for cluster in clusters if (cluster.to_day or day) >= day]
@@ -196,13 +192,24 @@ class UnitChanges:
         self._plan_people(rows)
         self.faults.sort(key=lambda fault: fault.line)
 
+    def _choose_appointer(self, council: str, paper: str, terms: ListTerms) -> str:
+        """Set `appointers`, and return the one in whose name heads and deputies are appointed.
+
+        Only the council or its standing body may appoint. `terms.appointer` decides if it names one
+        of them. Otherwise it is the council if it issued the document, or else the clerk's body.
+        """
+        councils = {council: names_now(self._ledger)[council]}
+        self.appointers = councils | {self._actor.body: "Nơi khác; Thường trực đứng tên ghi"}
+        issuer = issuer_among(issuer_initials(paper, terms.issuer), councils)
+        return terms.appointer if terms.appointer in self.appointers else issuer or self._actor.body
+
     @property
-    def changed(self) -> bool:
+    def has_changes(self) -> bool:
         """Return whether there is anything to record."""
         return any(unit.changes for unit in self.units.values())
 
     @property
-    def mark(self) -> str:
+    def fingerprint(self) -> str:
         """Return a hash of the changes as the preview shows them."""
         terms = self.terms._replace(
             document="", signed_on=None, issuer="", file=None
@@ -210,7 +217,9 @@ class UnitChanges:
         contents = (terms, self.new_clusters, self.units, self.warnings, self._rulings)
         return sha256(repr(contents).encode()).hexdigest()
 
-    def record(self, inviting: Inviting | None, beside: Sequence[Write] = ()) -> list[Enrolled]:
+    def record(
+        self, inviting: InvitationSettings | None, beside: Sequence[Write] = ()
+    ) -> list[EnrolledPerson]:
         """Record all changes, and the writes `beside`, in one transaction. Return the new people.
 
         Raises FaultyFiles if the list has errors, and Conflict if the ledger has changed since
@@ -225,17 +234,18 @@ class UnitChanges:
         streams = dict.fromkeys(entry.stream for entry in plan.planned)
         new_codes = [stream.partition("/")[2] for stream in streams if stream not in plan.histories]
         # Expecting version 0 ensures that no stream of any kind has taken a new code meanwhile.
-        relies_on = {f"{kind}/{code}": 0 for code in new_codes for kind in CODED}
+        relies_on = {f"{kind}/{code}": 0 for code in new_codes for kind in KINDS_SHARING_CODES}
         relies_on |= {stream: len(history) for stream, history in plan.histories.items()}
         mandate = Mandate(
-            by=self._by, on=self._today, regulation=scope.regulation, rules=scope.rules
+            by=self._actor, on=self._today, regulation=scope.regulation, rules=scope.rules
         )
         has_no_accounts = not ever_linked(self._ledger)
-        rulings = [*self._rulings] if self.changed else []
-        begins = self._admits or self.appoints
-        if begins and self.answers.preview and self._day != self.terms.signed_on:
-            rulings.append(f"«Từ ngày {viet_day(self._day)}» {CHOSEN}")
-        ruling_acts = noting_rulings(self._by, rulings)
+        rulings = [*self._rulings] if self.has_changes else []
+        starts_periods = self._admits or self.appoints
+        if starts_periods and self.answers.preview and self._day != self.terms.signed_on:
+            # The start day is not the document's date, so note that the user chose it.
+            rulings.append(f"«Từ ngày {viet_day(self._day)}» {USER_CHOSEN_SUFFIX}")
+        ruling_acts = acts_recording_rulings(self._actor, rulings)
         receipt = Desk(self._ledger, mandate, scope).record(
             [
                 *plan.acts(),
@@ -245,7 +255,7 @@ class UnitChanges:
             relies_on=relies_on,
             beside=[*writes, *beside],
         )
-        self.first = receipt.events[0].position if receipt.events else None
+        self.first_position = receipt.events[0].position if receipt.events else None
         if has_no_accounts:
             end_sessions_if_invited(self._ledger, new_people)
         return new_people
@@ -295,7 +305,9 @@ class UnitChanges:
             rows.append(_Row(row, unit, cluster))
             name = self._plan.state(Unit, Unit.stream_id(unit)).names.on(self._day)
             preview = self.units.setdefault(unit, ListedUnit(name, ""))
-            preview.changes += filter(None, (self._respelt.pop(c, None) for c in (unit, cluster)))
+            preview.changes += filter(
+                None, (self._spelling_messages.pop(c, None) for c in (unit, cluster))
+            )
             preview.cluster = self._cluster(cluster).names.on(self._day)
         members = [unit for cluster in clusters for unit in cluster.roster(self._day)]
         if missing := [
@@ -322,11 +334,9 @@ class UnitChanges:
         - is new in a cluster of whose members (`rosters`) the list omits a few.
         """
         first_rows = {spelling(row[column]): row for row in reversed(rows)}
-        exact = {spelling(short_name(name)): code for code, name in names.items()}
-        exact = exact if column == "cluster" and len(exact) == len(names) else {}
-        exact |= {spelling(name): code for code, name in names.items()}
+        exact = _codes_by_spelling(names, with_short_names=column == "cluster")
         codes = {spelt: exact[spelt] for spelt in first_rows if spelt in exact}
-        free = {code: name for code, name in names.items() if code not in codes.values()}
+        unmatched_names = {code: name for code, name in names.items() if code not in codes.values()}
         former = self._ended_by_code(column)
         namesakes = Namesakes(
             {**names, **{code: state.names.last for code, state in former.items()}}
@@ -338,19 +348,22 @@ class UnitChanges:
             row = first_rows[spelt]
             name, answer = row[column], NO
             roster = (rosters or {}).get(spelling(row["cluster"]), ())
-            lacking = [unit for unit in roster if unit in free]
-            if candidates := self._candidates(name, column, namesakes, free, former, lacking):
+            omitted_members = [unit for unit in roster if unit in unmatched_names]
+            if candidates := self._candidates(
+                name, column, namesakes, unmatched_names, former, omitted_members
+            ):
                 fault = self._table.fault(row, column, "có thể là một tên đã có", name)
                 candidates[NO] = "là tên mới, chưa có trong sổ"
                 answer = choose(self, fault, f"«{name}» đã có trong sổ chưa?", candidates) or ""
+            # The answer is `NO` (a new name), `<change>:<code>`, a known code, or "" (unanswered).
             change, _, code = answer.rpartition(":")
             if answer == NO:
-                codes[spelt] = self._codes.of(name)
+                codes[spelt] = self._codes.code_for(name)
                 namesakes.add(codes[spelt], name)
                 with self._faults_at(row, column):
                     begin(codes[spelt], name)
             elif change and code in renamed_codes:
-                self._fault(row, column, f"«{free[code]}» đã đổi tên ở một dòng khác")
+                self._fault(row, column, f"«{unmatched_names[code]}» đã đổi tên ở một dòng khác")
             elif change:
                 codes[spelt] = code
                 renamed_codes.add(code)
@@ -358,7 +371,7 @@ class UnitChanges:
                     if change == _RENAMED:
                         self._rename(code, name)
                     else:
-                        self._respell(column, code, free[code], name)
+                        self._respell(column, code, unmatched_names[code], name)
             elif answer:
                 codes[spelt] = _LEFT_OUT if code in former else code
         return codes
@@ -382,7 +395,8 @@ class UnitChanges:
         near = [(match, free[match])] if match else near_names(name, free)
         similar = {code: other for code, other in near if not numbers_differ(name, other)}
         candidates = {}
-        for code, other in (similar := similar | namesakes.of(name)).items():
+        similar |= namesakes.similar_to(name)
+        for code, other in similar.items():
             candidates[code] = f"là «{other}»"
             if code in former:
                 candidates[code] += f", {self._describe_end(former[code])}: bỏ qua dòng này"
@@ -390,9 +404,8 @@ class UnitChanges:
                 candidates[f"{_MISSPELT}:{code}"] = f"là «{other}»: sổ viết sai, sửa lại tên"
             elif f"{column}/{code}" not in self._plan.histories:
                 candidates[code] += " ở một dòng khác của tệp"
-        renamable = (
-            [*similar, *(lacking if len(lacking) <= _FEW else ())] if column == "unit" else []
-        )
+        few_omitted = lacking if len(lacking) <= _MAX_OMITTED_UNITS else ()
+        renamable = [*similar, *few_omitted] if column == "unit" else []
         return candidates | {
             f"{_RENAMED}:{code}": f"là «{free[code]}», nay đổi tên"
             for code in renamable
@@ -429,10 +442,10 @@ class UnitChanges:
         stream = f"{column}/{code}"
         history = self._plan.histories[stream]
         correction = Chronicle.folded(stream, history).correct_name(
-            named_at(history, old_name) or 0, name, reason=_REASON
+            naming_position(history, old_name) or 0, name, reason=_REASON
         )
         self._plan.put(KINDS[column], stream, lambda _: correction, on=self._today)
-        self._respelt[code] = f"Sửa tên viết sai «{old_name}» thành «{name}»"
+        self._spelling_messages[code] = f"Sửa tên viết sai «{old_name}» thành «{name}»"
 
     def _rename(self, code: str, name: str) -> None:
         unit = self._plan.state(Unit, Unit.stream_id(code))
@@ -440,7 +453,7 @@ class UnitChanges:
         self.units[code] = ListedUnit(name, "", [f"Đổi tên; tên cũ là {unit.names.last}"])
 
     def _establish(self, code: str, name: str) -> None:
-        kind: ClusterKind = "KHOI" if plain(name).startswith("khoi") else "CUM"
+        kind: ClusterKind = "KHOI" if normalised_text(name).startswith("khoi") else "CUM"
         event = self._cluster(code).establish(
             name, kind=kind, council=self._council, from_day=self._day, document=self._paper
         )
@@ -460,30 +473,37 @@ class UnitChanges:
     def _plan_memberships(self, rows: Sequence[_Row]) -> None:
         day = self._day
         for row, unit, code in rows:
-            if self._cluster(code).memberships.clash(unit, day, None):
+            if self._cluster(code).memberships.overlapping(unit, day, None):
                 continue
             with self._faults_at(row, "cluster"):
-                for old in self._states(Cluster, Cluster.stream_prefix()):
-                    if not (membership := old.memberships.clash(unit, day, None)):
-                        continue
-                    if membership.from_day >= day:
-                        raise Refused(
-                            f"đơn vị thuộc {old.names.last} {membership.days()}; {_LATER}"
-                        )
-                    departure = old.leave(unit, to_day=day - ONE_DAY, document=self._paper)
-                    self._put(Cluster, old.stream, *departure, behalf=self._founder)
-                    leading = ", thôi làm trưởng, phó ở đó" if len(departure) > 1 else ""
-                    self.units[unit].changes.append(f"Rời {old.names.last}{leading}")
+                self._leave_clusters(unit)
                 cluster = self._cluster(code)
-                event = admission(cluster, self._existing(unit), (), day, None, self._paper)
+                event = admission_event(
+                    cluster, self._unit_backdated_if_needed(unit), (), day, None, self._paper
+                )
                 self._put(Cluster, cluster.stream, event, behalf=self._founder)
                 self._admits = True
                 self.units[unit].changes.append(f"Vào {cluster.names.last}")
 
-    def _existing(self, code: str) -> Unit:
-        """Return a unit, first moving its start back to the list's date if it starts later."""
+    def _leave_clusters(self, unit: str) -> None:
+        """End a unit's memberships on the eve of the list's day; refuse any that start later."""
+        for cluster in self._states(Cluster, Cluster.stream_prefix()):
+            if not (membership := cluster.memberships.overlapping(unit, self._day, None)):
+                continue
+            if membership.from_day >= self._day:
+                raise Refused(
+                    f"đơn vị thuộc {cluster.names.last} {membership.days()}; {_LATER_DAY_ADVICE}"
+                )
+            events = cluster.leave(unit, to_day=self._day - ONE_DAY, document=self._paper)
+            self._put(Cluster, cluster.stream, *events, behalf=self._founder)
+            ends_leadership = len(events) > 1
+            leadership_note = ", thôi làm trưởng, phó ở đó" if ends_leadership else ""
+            self.units[unit].changes.append(f"Rời {cluster.names.last}{leadership_note}")
+
+    def _unit_backdated_if_needed(self, code: str) -> Unit:
+        """Return a unit, moving a later start back to the list's day unless it is a successor."""
         unit = self._plan.state(Unit, Unit.stream_id(code))
-        is_heir = any(isinstance(r.facts, UnitInherited) for r in unit.past)  # its day is no guess
+        is_heir = any(isinstance(r.facts, UnitInherited) for r in unit.past)  # its start is certain
         if unit.from_day and unit.from_day > self._day and not is_heir:
             earlier = unit.register_earlier(unit.names.on(unit.from_day), from_day=self._day)
             self._put(Unit, unit.stream, earlier)
@@ -493,7 +513,7 @@ class UnitChanges:
 
     def _skip_leaders(self, row: FileRow) -> None:
         """Ignore the list's heads, as the regulation has none. On a preview page, ask first."""
-        self.headless = self._scope.rules.id
+        self.headless_regulation = self._scope.rules.id
         fault = self._table.fault(
             row, "lead", "quy định đã ghi không có cụm, khối trưởng, phó", None
         )
@@ -519,13 +539,15 @@ class UnitChanges:
             with self._faults_at(row, "lead"):
                 self._end_terms(code, lead, unit)
                 cluster, term = self._cluster(code), self._scope.rules.leadership
-                term_end = years_later(self._day, term.term_years) - ONE_DAY if term else self._last
-                is_late = self._scope.day(date.min) < self._day
+                term_end = (
+                    years_later(self._day, term.term_years) - ONE_DAY if term else self._last_day
+                )
+                is_late = self._scope.day(date.min) < self._day  # after the season's first day
                 event = cluster.assign(
                     unit,
                     lead,
                     from_day=self._day,
-                    to_day=self._last if is_late else term_end,
+                    to_day=self._last_day if is_late else term_end,
                     season=self._season,
                     document=self._paper,
                 )
@@ -555,7 +577,7 @@ class UnitChanges:
             name = self._names().get(holder, holder)
             title = self._title(cluster, role)
             if term.from_day == self._day:
-                raise Refused(f"{name} làm {title} {term.days()}; {_LATER}")
+                raise Refused(f"{name} làm {title} {term.days()}; {_LATER_DAY_ADVICE}")
             event = cluster.end_leadership(
                 holder, role, to_day=self._day - ONE_DAY, reason=_REASON, season=season
             )
@@ -563,6 +585,7 @@ class UnitChanges:
             self.units[unit].changes.append(f"{name} thôi làm {title}")
 
     def _plan_party_organisations(self, rows: Sequence[_Row]) -> None:
+        """Plan which party organisation covers each unit, so that its rating counts for it."""
         day, prefix = self._day, PartyOrganisation.stream_prefix()
         party_rows = [row for row in rows if row.cells["party"]]
         streams = {spelling(o.name): o.stream for o in self._states(PartyOrganisation, prefix)}
@@ -576,17 +599,22 @@ class UnitChanges:
             if spelling(name) not in streams:
                 if not (manager := manager or self._party_committee(row, changes)):
                     return
-                stream = streams[spelling(name)] = prefix + self._codes.of(name)
+                stream = streams[spelling(name)] = prefix + self._codes.code_for(name)
                 registration = PartyOrganisation(stream=stream).register(
                     name, managed_by=manager, from_day=day
                 )
                 self._put(PartyOrganisation, stream, registration)
                 changes.append(f"Tổ chức đảng mới: {name}")
             organisation = self._plan.state(PartyOrganisation, streams[spelling(name)])
-            if organisation.coverages.clash(unit, day, None):
+            if organisation.coverages.overlapping(unit, day, None):
                 continue
-            sharing = {o.unit for o in party_rows if spelling(o.cells["party"]) == spelling(name)}
-            is_own = sharing | {*organisation.units(day)} == {unit}
+            covered_units = {
+                other.unit
+                for other in party_rows
+                if spelling(other.cells["party"]) == spelling(name)
+            }
+            covered_units.update(organisation.units(day))
+            is_own = covered_units == {unit}  # a shared organisation needs a certificate
             self.shares_party |= not is_own
             if not is_own and not self.terms.certificate:
                 self.warnings.append(
@@ -595,17 +623,22 @@ class UnitChanges:
                 )
                 continue
             with self._faults_at(row, "party"):
-                for old in self._states(PartyOrganisation, prefix):
-                    if coverage := old.coverages.clash(unit, day, None):
-                        if coverage.from_day >= day:
-                            raise Refused(f"đơn vị thuộc {old.name} {coverage.days()}; {_LATER}")
-                        ending = old.end_coverage(unit, to_day=day - ONE_DAY, reason=_REASON)
-                        self._put(PartyOrganisation, old.stream, ending)
-                        changes.append(f"Xếp loại đảng không còn lấy theo {old.name}")
+                self._end_party_coverages(unit)
                 paper = None if is_own else DocumentRef(printed=self.terms.certificate)
                 event = organisation.cover(unit, from_day=day, own=is_own, certificate=paper)
                 self._put(PartyOrganisation, organisation.stream, event)
                 changes.append(f"Xếp loại đảng lấy theo {name}")
+
+    def _end_party_coverages(self, unit: str) -> None:
+        """End a unit's coverages on the eve of the list's day; refuse any that start later."""
+        for party in self._states(PartyOrganisation, PartyOrganisation.stream_prefix()):
+            if not (coverage := party.coverages.overlapping(unit, self._day, None)):
+                continue
+            if coverage.from_day >= self._day:
+                raise Refused(f"đơn vị thuộc {party.name} {coverage.days()}; {_LATER_DAY_ADVICE}")
+            ending = party.end_coverage(unit, to_day=self._day - ONE_DAY, reason=_REASON)
+            self._put(PartyOrganisation, party.stream, ending)
+            self.units[unit].changes.append(f"Xếp loại đảng không còn lấy theo {party.name}")
 
     def _party_committee(self, row: FileRow, changes: list[str]) -> str:
         """Return the code of the body that manages new party organisations; "" if undecided.
@@ -621,7 +654,7 @@ class UnitChanges:
                 fault = self._table.fault(row, "party", "chưa có trong sổ", row["party"])
                 return choose(self, fault, "Cấp ủy nào quản lý các tổ chức đảng mới?", bodies) or ""
         name = Role.PARTY_COMMITTEE.called(self._scope.rules.names)
-        code = self._codes.of(name)
+        code = self._codes.code_for(name)
         body = Body(stream=Body.stream_id(code))
         event = body.register(name, kind=BodyKind.PARTY_COMMITTEE, from_day=self._day)
         self._put(Body, body.stream, event)
@@ -635,7 +668,7 @@ class UnitChanges:
             if row["email"] and not row["person"]
         ]
         contacts = [row for row in rows if row.cells["person"]]
-        roles = roles_of(self._ledger, self._by.person).held(self._today)
+        roles = roles_of(self._ledger, self._actor.person).roles_on(self._today)
         place = next((grant.body for grant in roles if grant.role is Role.ADMIN), None)
         if not contacts:
             return
@@ -645,9 +678,9 @@ class UnitChanges:
                 "trị thêm họ ở trang «Thêm người»."
             )
             return
-        administrator = Actor(person=self._by.person, body=place, role=Role.ADMIN)
-        enrolling = self._enrolling = Enrolling(self._ledger, administrator, self._council)
-        current_roles = enrolling.staying()
+        administrator = Actor(person=self._actor.person, body=place, role=Role.ADMIN)
+        enrolling = self._enrolling = EnrolmentPlan(self._ledger, administrator, self._council)
+        current_roles = enrolling.roles_held_tomorrow()
         listed_people: set[tuple[str, str]] = set()
         staffed_units: set[str] = set()
         for row, unit, _ in contacts:
@@ -658,19 +691,19 @@ class UnitChanges:
                 )
                 continue
             newcomer = Newcomer(name, email, unit, Role.MEMBER)
-            identity = self._ask_identity(row, enrolling.resembling(newcomer))
+            identity = self._ask_identity(row, enrolling.identity_choices(newcomer))
             if identity is None:
                 continue
             with self._faults_at(row, "person"):
                 placement = enrolling.add(newcomer, min(self._day, self._today), same=identity)
                 listed_people.add((placement.person, unit))
                 staffed_units |= {unit} if placement.gets_role else set()
-                self.new_people += placement.is_new
+                self.new_people_count += placement.is_new
                 if placement.is_new:
                     preview.changes.append(f"Người mới: {name}" + (f", {email}" if email else ""))
                 elif placement.gets_role:
                     preview.changes.append(f"Giao thêm đơn vị này cho {name}")
-                if placement.other_email:
+                if placement.has_other_email:
                     self.warnings.append(
                         f"{name} đã có trong sổ: không đổi địa chỉ thư và không gửi lời mời đến "
                         f"{email}. Người đó tự đổi ở trang «Tài khoản», hoặc được mời lại."
@@ -683,7 +716,7 @@ class UnitChanges:
         ]
 
     def _ask_identity(self, row: FileRow, answers: Mapping[str, str]) -> str | None:
-        """Return which of some people a row means; None while that is an open question."""
+        """Return the known person that a row means, or `NO`; None until the user answers."""
         fault = self._table.fault(
             row, "person", "có thể là một người đã có trong sổ", row["person"]
         )
@@ -725,10 +758,10 @@ class UnitChanges:
         try:
             yield
         except (Refused, Conflict) as refused:
-            self._fault(row, column, self._names().within(refused.says))
+            self._fault(row, column, self._names().replace_codes(refused.says))
 
 
-_LATER = "hãy chọn «Từ ngày» muộn hơn, hoặc tuyên bố việc đã ghi là ghi nhầm"
+_LATER_DAY_ADVICE = "hãy chọn «Từ ngày» muộn hơn, hoặc tuyên bố việc đã ghi là ghi nhầm"
 
 
 class _Row(NamedTuple):
@@ -737,6 +770,15 @@ class _Row(NamedTuple):
     cells: FileRow
     unit: str
     cluster: str
+
+
+def _codes_by_spelling(names: Mapping[str, str], *, with_short_names: bool) -> dict[str, str]:
+    """Map spellings to codes. Short names count only if no two of them are spelt alike."""
+    by_short_name = {spelling(short_name(name)): code for code, name in names.items()}
+    by_full_name = {spelling(name): code for code, name in names.items()}
+    if with_short_names and len(by_short_name) == len(names):
+        return by_short_name | by_full_name
+    return by_full_name
 
 
 def units_listed(ledger: Ledger, season: str) -> list[tuple[str, str, str]]:

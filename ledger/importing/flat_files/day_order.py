@@ -5,13 +5,13 @@ One date that can only be read in one way, such as 25/11/2024, settles it for ev
 
 from collections.abc import Iterator
 
-from ledger.importing.flat_files.finding import NamedFiles, known_header
+from ledger.importing.flat_files.table_discovery import NamedFiles, known_header
 from ledger.kernel.bilingual import both
 from ledger.tables.answers import Answers
 from ledger.tables.cells import a_day
 from ledger.tables.faults import FileFault
-from ledger.tables.files.sheets import letters
-from ledger.tables.left_out import accepts
+from ledger.tables.files.sheets import column_letters
+from ledger.tables.unread_content import can_parse
 
 _AMBIGUOUS = both(
     "không rõ ngày hay tháng đứng trước; hãy ghi như 2024-12-31, hoặc thêm --dates day hay "
@@ -22,11 +22,14 @@ _AMBIGUOUS = both(
 
 
 def day_order(files: NamedFiles) -> tuple[str | None, list[FileFault]]:
-    """Return `day` or `month` if the files show it; else the faults of dates with two meanings."""
+    """Return `day` or `month` if the files prove just one of them; else None and errors.
+
+    The errors are each file's first ambiguous date, or one for dates that prove both orders.
+    """
     proofs, ambiguous = dict[str, FileFault](), dict[str, FileFault]()
     for cell in _written_days(files):
         text = cell.found or ""
-        orders = [order for order in ("day", "month") if accepts(a_day, text, order)]
+        orders = [order for order in ("day", "month") if can_parse(a_day, text, order)]
         if len(orders) == 1:
             proofs.setdefault(orders[0], cell)
         elif len({a_day(text, Answers(dates=order)) for order in orders}) > 1:
@@ -57,7 +60,7 @@ def _written_days(files: NamedFiles) -> Iterator[FileFault]:
         if days & chosen_columns:
             places |= {*range(len(header.headings))} - {*header.places.values()}
         seen_texts = set[str]()
-        for row in sheet.rows[header.last + 1 :]:
+        for row in sheet.rows[header.last_row + 1 :]:
             for index, cell in enumerate(row.cells or ()):
                 if (
                     index in places
@@ -68,5 +71,5 @@ def _written_days(files: NamedFiles) -> Iterator[FileFault]:
                     seen_texts.add(cell)
                     yield FileFault(
                         file, row.number, header.heading(index), _AMBIGUOUS, cell.strip(),
-                        sheet=sheet.name, cell=f"{letters(index)}{row.number}",
+                        sheet=sheet.name, cell=f"{column_letters(index)}{row.number}",
                     )  # fmt: skip

@@ -4,6 +4,10 @@ A `Fact` is the cells of one table row, such as an adjustment, a reprimand or an
 `Row` comes from the folder. A `RecordedFact` comes from an event, described as the row that
 would have recorded it, however it was really entered. That is how a second load recognises
 what the ledger already has. One event may state several facts.
+
+A load imports a folder of tables. An adjustment changes a unit's points on a criterion. A
+reprimand is a document that criticises units and may cost them points. Its withdrawal is written in
+the reprimand's own row, and is split off as a second fact.
 """
 
 from collections import defaultdict
@@ -57,7 +61,7 @@ from ledger.tables.file_table import FileRow, FileTable
 FILES = (REPRIMANDS.file, WITHDRAWALS, *(layout.file for layout in LAYOUTS[1:]))
 """The kinds of facts, in the order in which those of one day are recorded."""
 ROLES: tuple[Leads, ...] = ("HEAD", "DEPUTY")
-"""What the column `by` may have in place of a unit."""
+"""The roles in a cluster of units that the column `by` (the author) may name instead of a unit."""
 DEFAULT_STATUS = {RATINGS.file: "OFFICIAL", AWARDS.file: "GRANTED"}
 _DAY_COLUMNS = {
     REPRIMANDS.file: "issued_on",
@@ -106,31 +110,37 @@ class Fact:
     def key(self) -> Key:
         """Return the fact's identity. For a reprimand or withdrawal: only unit and document."""
         day = None if self.file in {REPRIMANDS.file, WITHDRAWALS} else self.day
-        reprimand = self.cited if self.file == ADJUSTMENTS.file else None
+        reprimand = self.cited_reprimand if self.file == ADJUSTMENTS.file else None
         topic = self["criterion"] or self["level"]
-        return Key(self.file, self["unit"], topic, day, name_of(self["document"]), reprimand)
+        return Key(
+            self.file, self["unit"], topic, day, cited_document_name(self["document"]), reprimand
+        )
 
     @property
-    def cited(self) -> str | None:
+    def cited_reprimand(self) -> str | None:
         """Return the name of the reprimand that this change of points cites, or None."""
-        return name_of(self["reprimand"])
+        return cited_document_name(self["reprimand"])
 
     @property
     def reprimand(self) -> str | None:
-        """Return the name of the reprimand that it is, withdraws or cites."""
-        return self.cited if self.key.day else self.key.document
+        """Return the name of the reprimand that this fact records, withdraws or cites."""
+        # Only reprimands and withdrawals have no day in their key.
+        return self.cited_reprimand if self.key.day else self.key.document
 
     @property
-    def stated(self) -> dict[str, object]:
+    def compared_cells(self) -> dict[str, object]:
         """Return the cells that are compared, beside those of its key."""
-        details = {column: self[column] for column in _DETAILS} | {"reprimand": self.cited}
+        details = {column: self[column] for column in _DETAILS} | {
+            "reprimand": self.cited_reprimand
+        }
         return dict(zip(_VALUES, self.values, strict=True)) | details
 
     @property
     def values(self) -> tuple[object, ...]:
         """Return what was decided, without the reason and other details."""
-        columns = (c if c != "withdrawn_on" or self.file == WITHDRAWALS else "" for c in _VALUES)
-        return tuple(self[column] for column in columns)
+        # A reprimand's row holds `withdrawn_on` too, but it belongs to the withdrawal's own fact.
+        ignored_column = None if self.file == WITHDRAWALS else "withdrawn_on"
+        return tuple(None if column == ignored_column else self[column] for column in _VALUES)
 
     @property
     def sets_points(self) -> bool:
@@ -154,7 +164,7 @@ class Row(Fact):
             yield replace(self, file=WITHDRAWALS, cells=cells)
 
     def completed_by(self, former: RecordedFact | None) -> Row:
-        """Return the row with the details of its voided fact for the cells that it leaves empty."""
+        """Return the row with its empty details filled in from the fact that it replaces."""
         if former is None:
             return self
         details = {column: self[column] or former[column] for column in _KEPT_IF_EMPTY}
@@ -176,10 +186,10 @@ class RecordedFact(Fact):
     """Whether it came from a flat table, and so has nothing that a row cannot state."""
 
     @property
-    def stated(self) -> dict[str, object]:
+    def compared_cells(self) -> dict[str, object]:
         """Return the cells that are compared. A row may contradict one that is empty."""
         empty = (c for c in (*_DETAILS, "reprimand") if c in self.cells and self[c] is None)
-        return super().stated | dict.fromkeys(empty, UNSTATED)
+        return super().compared_cells | dict.fromkeys(empty, UNSTATED)
 
     def as_row(self) -> Row:
         """Return a row that records the fact again, whatever the points before it are by then."""
@@ -192,7 +202,7 @@ class RecordedFact(Fact):
         return Row(self.file, cells, table, FileRow(0, self.cells))
 
     @property
-    def cites_several(self) -> bool:
+    def cites_several_documents(self) -> bool:
         """Return whether its points rest on more documents than one row can name."""
         facts = vars(self.event.facts)
         citations = (facts.get(name, ()) for name in ("documents", "reprimands"))
@@ -205,39 +215,39 @@ class RecordedFacts:
     def __init__(self, ledger: Ledger, season: str) -> None:
         self._ledger = ledger
         self._valid = defaultdict[str, list[RecordedFact]](list)
-        self._of_event: dict[int, list[RecordedFact]] = {}
+        self._by_event: dict[int, list[RecordedFact]] = {}
         self.voided_by_acts = list[RecordedFact]()
         """The facts that were voided or corrected by something other than a load."""
         kinds = (Scorecard, ReprimandBatch, PartyRating, Award)
-        streams = [s for k in kinds for s in ledger.journal.streams(k.stream_prefix(season))]
+        prefixes = (kind.stream_prefix(season) for kind in kinds)
+        streams = [stream for prefix in prefixes for stream in ledger.journal.streams(prefix)]
         histories = ledger.journal.histories(streams, whole=True).values()
-        events = [event for history in histories for event in history]
-        entry_of = entry_keys(events)  # Also recognises imported rows that `was_loaded` misses.
-        self._loaded = {
-            event.position for event in events if was_loaded(event) or entry_of(event) != event.act
-        }
+        self._imported_positions = _positions_of_imported(
+            [event for history in histories for event in history]
+        )
         for history in histories:
-            void = voided(history)
-            by_act = voided_on_purpose(history)
+            voided_positions = voided(history)
+            voided_on_purpose_positions = voided_on_purpose(history)
             self.add(
                 event
                 for event in history
-                if event.position not in void and event.topic != EnteredInError.topic
+                if event.position not in voided_positions and event.topic != EnteredInError.topic
             )
-            for event in (event for event in history if event.position in by_act):
-                self.voided_by_acts += self._stated_by(event)
+            for event in history:
+                if event.position in voided_on_purpose_positions:
+                    self.voided_by_acts += self._stated_by(event)
 
     def add(self, events: Iterable[AnyRecorded]) -> None:
         """Add the facts that new events state, and drop the facts that those events void."""
         for event in events:
             if was_loaded(event):
-                self._loaded.add(event.position)
+                self._imported_positions.add(event.position)
             if isinstance(event.facts, EnteredInError):
-                for entry in self._of_event.pop(event.facts.position, ()):
+                for entry in self._by_event.pop(event.facts.position, ()):
                     self._valid[entry["unit"]].remove(entry)
             for entry in self._stated_by(event):
                 self._valid[entry["unit"]].append(entry)
-                self._of_event.setdefault(event.position, []).append(entry)
+                self._by_event.setdefault(event.position, []).append(entry)
 
     def __iter__(self) -> Iterator[RecordedFact]:
         return (entry for entries in self._valid.values() for entry in entries)
@@ -248,7 +258,7 @@ class RecordedFacts:
 
     def of_event(self, event: AnyRecorded) -> list[RecordedFact]:
         """Return the facts that an event states, if it is valid."""
-        return [*self._of_event.get(event.position, ())]
+        return [*self._by_event.get(event.position, ())]
 
     def find(self, fact: Fact) -> RecordedFact | None:
         """Return the valid fact with the same key and values as `fact`, or None.
@@ -256,7 +266,7 @@ class RecordedFacts:
         Given a fact that has since been replayed, this finds its current copy.
         """
         for entry in self._valid.get(fact["unit"], ()):
-            if entry.key == fact.key and not differences(entry.stated, fact.stated):
+            if entry.key == fact.key and not differences(entry.compared_cells, fact.compared_cells):
                 return entry
         return None
 
@@ -266,16 +276,20 @@ class RecordedFacts:
             if "reason" in vars(event.facts) and not event.erased:
                 common["reason"] = event.facts.reason
             # A correction counts as imported if the first event that it replaces was imported.
-            first = (*(event.corrects.replaced if event.corrects else ()), event.position)[0]
-            yield RecordedFact(file, common | cells, event, first in self._loaded)
+            replaced_positions = event.corrects.replaced if event.corrects else ()
+            original_position = replaced_positions[0] if replaced_positions else event.position
+            is_loaded = original_position in self._imported_positions
+            yield RecordedFact(file, common | cells, event, is_loaded)
 
     def _rows(self, event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
         """Yield the table name and the cells of each row that would record an event."""
         author = {"by": event.whose, "role": event.author.role.value}
+        # A change with `restates` only cancels out another change, so it has no row.
         match event.facts:
             case CriterionAdjusted(restates=None) | CriterionScored() | ReprimandApplied() as line:
                 reprimand = line.document if isinstance(line, ReprimandApplied) else None
-                paper = next(iter(vars(line).get("documents", ())), event.source or reprimand)
+                documents = vars(line).get("documents", ())
+                paper = documents[0] if documents else event.source or reprimand
                 yield ADJUSTMENTS.file, _points(line) | {
                     "document": paper and paper.printed,
                     "reprimand": reprimand and reprimand.printed,
@@ -286,13 +300,7 @@ class RecordedFacts:
                     "reprimand": line.withdrawn.printed,
                 }  # fmt: skip
             case CouncilScoreDetermined() as decision:
-                letters = (
-                    self._ledger.state(ReprimandBatch, *link.batch.split("/")[1:]).documents.get(
-                        link.code
-                    )
-                    for link in decision.reprimands
-                )
-                citation = next((letter.document.printed for letter in letters if letter), None)
+                citation = self._first_cited_reprimand(decision)
                 for figure in (figure for figure in decision.lines if not figure.restates):
                     yield COUNCIL.file, _points(figure) | {
                         "document": decision.document.printed, "file": decision.document.file,
@@ -300,6 +308,25 @@ class RecordedFacts:
                     }  # fmt: skip
             case _:
                 yield from _rows_of_registers(event)
+
+    def _first_cited_reprimand(self, decision: CouncilScoreDetermined) -> str | None:
+        """Return the printed name of the first reprimand that a council's decision rests on."""
+        for link in decision.reprimands:
+            # `link.batch` is a stream's id, which starts with the stream's kind.
+            _, *season_and_batch = link.batch.split("/")
+            batch = self._ledger.state(ReprimandBatch, *season_and_batch)
+            if reprimand := batch.documents.get(link.code):
+                return reprimand.document.printed
+        return None
+
+
+def _positions_of_imported(events: list[AnyRecorded]) -> set[int]:
+    """Return the positions of the events that came from the rows of a load."""
+    # `was_loaded` misses some. Those have an entry key of their own, not that of their command.
+    entry_key = entry_keys(events)
+    return {
+        event.position for event in events if was_loaded(event) or entry_key(event) != event.act
+    }
 
 
 def _rows_of_registers(event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]]]:
@@ -318,12 +345,12 @@ def _rows_of_registers(event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]
                     yield REPRIMANDS.file, {
                         "unit": unit, "kind": reprimand.kind, "issued_on": document.date,
                         "document": document.printed, "subject": document.subject,
-                        "sent_on": batch.asked()["sent_on"], "code": reprimand.code,
+                        "sent_on": batch.command_arguments()["sent_on"], "code": reprimand.code,
                     }  # fmt: skip
         case PartyRatingRecorded() | PartyRatingRevised() as rating:
             for unit in rating.covers:
                 yield RATINGS.file, {
-                    "unit": unit, "party_rating": rating.asked()["level"],
+                    "unit": unit, "party_rating": rating.command_arguments()["level"],
                     "document": rating.document.printed, "status": rating.status,
                     "rated_by": rating.rated_by,
                 }  # fmt: skip
@@ -334,7 +361,7 @@ def _rows_of_registers(event: AnyRecorded) -> Iterator[tuple[str, dict[str, Any]
             }  # fmt: skip
 
 
-def name_of(document: str | None) -> str | None:
+def cited_document_name(document: str | None) -> str | None:
     """Return what identifies the document that a cell cites."""
     return document and document_name(DocumentRef(printed=document))
 
@@ -342,7 +369,10 @@ def name_of(document: str | None) -> str | None:
 def _points(change: object) -> dict[str, Any]:
     """Return the cells that an event, or a line of one, gives for a change of points."""
     fields = vars(change)
-    return {
+    cells = {
         "criterion": fields["criterion"], "from_points": fields.get("before"),
         "to_points": fields["after"],
-    } | ({} if fields.get("itemises") is None else {"itemises": fields["itemises"]})  # fmt: skip
+    }  # fmt: skip
+    if fields.get("itemises") is not None:
+        cells["itemises"] = fields["itemises"]
+    return cells

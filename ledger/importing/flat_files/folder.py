@@ -1,8 +1,9 @@
-"""Read a folder of flat tables, and complete a small one with defaults.
+"""Read a folder of a season's tables (units, clusters, criteria, scores), filling in defaults.
 
-`season load` needs six full files. Here a file or a column may be absent if only one value makes
-sense for it. Each default that is taken is reported. What the ledger already holds comes
-before any default, so that a small folder never contradicts it.
+The command `season load` needs six full files. Here a file or a column may be absent if only one
+value makes sense for it. Each default that is taken is reported. What the ledger already holds
+comes before any default, so that a small folder never contradicts it. A `Layout` declares a table's
+columns and their accepted headings, and `Answers` are the user's replies on how to read the files.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -20,7 +21,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.importing.flat_files import tables as fact_tables
 from ledger.importing.flat_files.day_order import day_order
-from ledger.importing.flat_files.finding import NamedFiles, known_header, read_flat
+from ledger.importing.flat_files.table_discovery import NamedFiles, known_header, read_flat_table
 from ledger.importing.flat_files.tables import (
     CRITERION_HEADINGS,
     ROLE_NAMES,
@@ -32,15 +33,14 @@ from ledger.importing.flat_files.tables import (
     with_readers,
 )
 from ledger.importing.season_files import files as season_files
-from ledger.importing.season_files.check import STAND_IN
+from ledger.importing.season_files.check import PLACEHOLDER_CODE
 from ledger.importing.season_files.files import (
-    SEASON,
     FoundFiles,
     SeasonFiles,
-    SeasonToml,
     criteria_table,
     names_by_code,
 )
+from ledger.importing.season_files.season_toml import ALL_SEASON_KEYS, SEASON, SeasonToml
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.events import standing
@@ -49,15 +49,15 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.season_names import years_of
 from ledger.rulebook.regulation import Regulation, regulation
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.cells import BadCell, Reader, a_code, a_text, words
+from ledger.tables.cells import BadCell, Reader, a_code, a_text, cell_text
 from ledger.tables.faults import FileFault, remark_on
-from ledger.tables.file_table import FileRow, FileTable, Layout, spare
+from ledger.tables.file_table import FileRow, FileTable, Layout, optional_column
 from ledger.tables.files.sheets import Cell
-from ledger.tables.headings import plain
-from ledger.tables.left_out import ask_to_waive
+from ledger.tables.headings import normalised_text
 from ledger.tables.named_codes import accepting_names
-from ledger.tables.scores.self_scores import FORM
+from ledger.tables.scores.self_scores import FORM_HEADINGS
 from ledger.tables.scores.self_scores import SELF_SCORES as OFFICE_SELF_SCORES
+from ledger.tables.unread_content import ask_to_waive
 
 COUNCIL, ONLY_CLUSTER = "HDTDKT", "ALL"
 """The codes of the council and of the single cluster, if neither files nor ledger name one."""
@@ -72,9 +72,9 @@ _MARK = an_option("yes", "no", names=[("yes", word) for word in ("x", "y", "true
                   + [("no", word) for word in ("n", "false", "0")])  # fmt: skip
 _ROLES = an_option("HEAD", "DEPUTY", "MEMBER", names=(*ROLE_NAMES, ("MEMBER", "thành viên")))
 _ROLE_COLUMNS = (
-    spare("role", _ROLES, "Vai trò", "Chức vụ", "Chức vụ trong cụm", "Vai trò trong cụm"),
-    spare("is_head", _MARK, "cluster_head"),
-    spare("is_deputy", _MARK, "deputy_head"),
+    optional_column("role", _ROLES, "Vai trò", "Chức vụ", "Chức vụ trong cụm", "Vai trò trong cụm"),
+    optional_column("is_head", _MARK, "cluster_head"),
+    optional_column("is_deputy", _MARK, "deputy_head"),
 )
 UNITS = replace(_UNITS, columns=(*_UNITS.columns, *_ROLE_COLUMNS))
 CLUSTERS = with_aliases(
@@ -117,8 +117,8 @@ _Default = tuple[Callable[[FileRow], object], str]
 """How a row gets a value for a column, and how a remark describes that."""
 _SIGNIFICANT_COLUMNS = ("cluster", "role")
 """The columns whose defaults can change a result."""
-_CODE = both("mã", "the code")
-_OR_JOINING = both(
+_CODE_LABEL = both("mã", "the code")
+_DEFAULT_START_LABEL = both(
     "ngày đầu năm thi đua, hoặc ngày vào cụm, khối nếu muộn hơn",
     "the season's first day, or the day that the unit joined if that is later",
 )
@@ -176,7 +176,7 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
     files = NamedFiles(folder, LAYOUTS, answers)
     dates, unclear_days = (answers.dates, []) if answers.dates else day_order(files)
     answers = answers._replace(dates=dates)
-    reading = _Reading(ledger, files, answers)
+    reading = _FolderReader(ledger, files, answers)
     clusters = reading.listed_clusters()
     units = reading.units(clusters)
     clusters = reading.clusters(clusters, units)
@@ -194,9 +194,9 @@ def read_folder(ledger: Ledger, folder: Path, answers: Answers) -> FlatFolder:
     paths = (row["file"] for table in facts for row in table.rows if row["file"])
     cited_files = {PurePosixPath(path.replace("\\", "/")).as_posix() for path in paths}
     contents = [files.content(name) for name in (SEASON, *(table.file for table in LAYOUTS[:4]))]
-    if SELF_SCORES.file in files or not files.of_units:
+    if SELF_SCORES.file in files or not files.extra_self_scores:
         contents.append(files.content(SELF_SCORES.file))
-    contents += files.of_units
+    contents += files.extra_self_scores
     names, raw = zip(*contents, strict=True)
     return FlatFolder(
         names,
@@ -221,14 +221,14 @@ def _with_marked_roles(units: FileTable) -> FileTable:
         if len({*roles, row["role"]} - {None}) > 1:
             says = both("ghi hai vai trò khác nhau", "This row states two different roles.")
             units.faults.append(units.fault(row, "", says, None))
-        if not row.reads("is_head", "is_deputy"):
-            rows.append(replace(row, broken=row.broken | {"role"}))
+        if not row.could_read("is_head", "is_deputy"):
+            rows.append(replace(row, unreadable_columns=row.unreadable_columns | {"role"}))
         else:
             rows.append(replace(row, cells={**row.cells, "role": roles[0]}) if roles else row)
-    return replace(units, rows=tuple(rows), _found={})
+    return replace(units, rows=tuple(rows), _cache={})
 
 
-class _Reading:
+class _FolderReader:
     """Reads the season's files one after another, and collects the defaults that it takes."""
 
     def __init__(self, ledger: Ledger, files: NamedFiles, answers: Answers) -> None:
@@ -239,8 +239,8 @@ class _Reading:
         self.years = years_of(self.season["starts_on"], self.season["ends_on"])
         self._cluster_names: dict[str, str] = {}
         """By the code that was made for it, the name of a cluster that only the units name."""
-        self._stored = ledger.state(Season, self.season["id"] or STAND_IN)
-        self._is_stored = self._stored.starts_on is not None
+        self._stored_season = ledger.state(Season, self.season["id"] or PLACEHOLDER_CODE)
+        self._is_stored = self._stored_season.starts_on is not None
         self._clusters = ledger.states(Cluster)
         try:
             self.rules = ledger.regulations.by_id(self.season["regulation"])
@@ -264,7 +264,7 @@ class _Reading:
                 "không có tệp này trong thư mục; hãy thêm tệp, hoặc nêu năm như --year 2024",
                 "The folder lacks this file. Add it, or name the year, as in --year 2024.",
             )
-            return SeasonToml({}, {}, season_files.EVERY_ENTRY), [FileFault(SEASON, 0, "", says)]
+            return SeasonToml({}, {}, ALL_SEASON_KEYS), [FileFault(SEASON, 0, "", says)]
         defaults = self._season_defaults(toml)
         if not absent <= defaults.keys():
             return toml, faults
@@ -283,7 +283,7 @@ class _Reading:
         ledger, season = self._ledger, toml["id"] or self._answers.year
         if season and (state := ledger.state(Season, season)).starts_on:
             keys = ("kind", "starts_on", "ends_on", "council")
-            rules = ledger.regulations.of(state, state.starts_on)
+            rules = ledger.regulations.for_season(state, state.starts_on)
             return {"id": season, **{k: getattr(state, k) for k in keys}, "regulation": rules.id}
         defaults: dict[str, Any] = {"id": season} if season else {}
         year = self._answers.year or season or ""
@@ -292,7 +292,8 @@ class _Reading:
             first, last = date(int(year), 1, 1), date(int(year), 12, 31)
             if days[0] in {None, first} and days[1] in {None, last}:
                 defaults |= {"kind": "CALENDAR", "starts_on": first, "ends_on": last}
-        if len(councils := [*ledger.states(Council)] or [COUNCIL]) == 1:
+        councils = [*ledger.states(Council)] or [COUNCIL]
+        if len(councils) == 1:
             defaults["council"] = councils[0]
         if day := days[0] or defaults.get("starts_on"):
             council = toml["council"] or defaults.get("council")
@@ -307,7 +308,7 @@ class _Reading:
             return FileTable(layout)
         content = self._files.content(layout.file)
         layout = replace(accepting_names(layout, names or {}), years=self.years)
-        return read_flat(layout, content, self._answers, may_lack)
+        return read_flat_table(layout, content, self._answers, may_lack)
 
     def _with_defaults(self, table: FileTable, defaults: Mapping[str, _Default]) -> FileTable:
         """Return a table in which each of these columns that the file lacks has its default."""
@@ -318,16 +319,15 @@ class _Reading:
             rows = tuple(replace(r, cells={**r.cells, column: value_of(r)}) for r in rows)
             if description and any(row[column] for row in rows):
                 self._remark_on_column(table.place, column, description)
-        return replace(table, rows=rows, _found={})
+        return replace(table, rows=rows, _cache={})
 
     def _remark_on_column(self, file: str, column: str, description: str) -> None:
         says = both(
             f"không có cột {column} nên lấy {description}",
             f"No column {column}; taken by default: {prefer_english(description)}.",
         )
-        (self.remarks if column in _SIGNIFICANT_COLUMNS else self.details).append(
-            remark_on(file, says)
-        )
+        remarks = self.remarks if column in _SIGNIFICANT_COLUMNS else self.details
+        remarks.append(remark_on(file, says))
 
     def unit_names(self, units: FileTable) -> dict[str, str]:
         """Return the names of the units by code: those of the files, or else the ledger's."""
@@ -341,12 +341,15 @@ class _Reading:
 
     def regulations(self) -> list[Regulation]:
         """Return the season's regulations."""
-        adoptions = (self._ledger.regulations.by_id(a.regulation) for a in self._stored.regulations)
+        adoptions = (
+            self._ledger.regulations.by_id(adoption.regulation)
+            for adoption in self._stored_season.regulations
+        )
         return [self.rules, *adoptions]
 
     def issued_criteria(self) -> set[tuple[str, str]]:
         """Return the code and name of each criterion that the ledger has for the season."""
-        tables = self._ledger.states(CriteriaSet, self.season["id"] or STAND_IN).values()
+        tables = self._ledger.states(CriteriaSet, self.season["id"] or PLACEHOLDER_CODE).values()
         versions = (version for table in tables for version in table.sets.values())
         return {(c.code, c.name) for version in versions for c in version.criteria}
 
@@ -358,14 +361,13 @@ class _Reading:
 
     def units(self, clusters: FileTable | None) -> FileTable:
         """Return the table of units. With only one cluster, it may omit the cluster column."""
-        codes = [*(clusters.rows_by("cluster") if clusters else self._clusters or [ONLY_CLUSTER])]
-        may_lack = ("name", "from", "to", *(["cluster"] if len(codes) == 1 else []))
+        codes = [*clusters.rows_by("cluster")] if clusters else [*self._clusters] or [ONLY_CLUSTER]
+        may_lack = ["unit" if self._has_unit_names_only() else "name", "from", "to"]
+        if len(codes) == 1:
+            may_lack.append("cluster")
         names = {"cluster": names_by_code(clusters, "cluster")} if clusters else {}
-        layout = UNITS if clusters else with_readers(UNITS, cluster=self._a_cluster())
-        sheets = (sheet for kind, _, sheet in self._files.sheets() if kind is UNITS)
-        headers = filter(None, (known_header(sheet, UNITS) for sheet in sheets))
-        if any({"unit", "name"} & header.places.keys() == {"name"} for header in headers):
-            may_lack = ("unit", *may_lack[1:])
+        layout = UNITS if clusters else with_readers(UNITS, cluster=self._cluster_cell_reader())
+
         table = self._with_codes(_with_marked_roles(self._table(layout, *may_lack, names=names)))
         stored_units = self._ledger.states(Unit) if "name" not in table.columns else {}
 
@@ -389,8 +391,18 @@ class _Reading:
         only = codes[0] if codes else ""
         return self._with_defaults(
             table,
-            {"cluster": (lambda _: only, only), "name": (name, _CODE), "from": (joined_on, since)},
+            {
+                "cluster": (lambda _: only, only),
+                "name": (name, _CODE_LABEL),
+                "from": (joined_on, since),
+            },
         )
+
+    def _has_unit_names_only(self) -> bool:
+        """Return whether a sheet of units has a column of names, but none of codes."""
+        sheets = (sheet for layout, _, sheet in self._files.sheets() if layout is UNITS)
+        headers = filter(None, (known_header(sheet, UNITS) for sheet in sheets))
+        return any("name" in header.places and "unit" not in header.places for header in headers)
 
     def _with_codes(self, units: FileTable) -> FileTable:
         """Add codes to a table that has only unit names: the ledger's, or made from the name."""
@@ -406,7 +418,7 @@ class _Reading:
             units, {"unit": (code, both("mã theo tên", "a code made of the name"))}
         )
 
-    def _a_cluster(self) -> Reader:
+    def _cluster_cell_reader(self) -> Reader:
         """Return a reader of a cluster's code or name. A new name gets a code made of its words."""
         codes_by_name = {c.names.on(self._first_day): code for code, c in self._clusters.items()}
 
@@ -415,7 +427,7 @@ class _Reading:
             try:
                 return a_code(cell)
             except BadCell:
-                if not (isinstance(cell, str) and words(cell)[:1].isalpha()):
+                if not (isinstance(cell, str) and cell_text(cell)[:1].isalpha()):
                     raise
                 name = " ".join(a_text(cell).split())
                 code = codes_by_name.get(name) or code_from_name(name)
@@ -435,7 +447,7 @@ class _Reading:
                 if code
             ),
             readable=units.knows_all("cluster"),
-            named=units.file,
+            file_name=units.file,
         )
         streams = [Cluster.stream_id(code) for code in table.rows_by("cluster") if code]
         foundings = {
@@ -456,7 +468,7 @@ class _Reading:
 
         defaults: dict[str, _Default] = {
             "kind": (lambda row: None if row["cluster"] in foundings else "CUM", "CUM"),
-            "name": (name, _CODE),
+            "name": (name, _CODE_LABEL),
             "decision": (decision, f"«{table.file}»"),
         }
         new = ", ".join(code for code in table.rows_by("cluster") if code and code not in foundings)
@@ -514,10 +526,10 @@ class _Reading:
             {
                 "cluster": (lambda row: membership(row)["cluster"], cluster_label),
                 "role": (lambda _: "HEAD", "HEAD"),
-                "from": (lambda row: self._since(membership(row)), _OR_JOINING),
+                "from": (lambda row: self._member_since(membership(row)), _DEFAULT_START_LABEL),
             },
         )
-        if leaders.reads("unit", "role"):
+        if leaders.could_read("unit", "role"):
             self._compare_roles(units, leaders)
         return leaders
 
@@ -532,25 +544,25 @@ class _Reading:
                 )
                 ask_to_waive(self._files, units.fault(row, "role", says, row["role"]))
 
-    def _since(self, membership: FileRow) -> date:
+    def _member_since(self, membership: FileRow) -> date:
         """Return the later of the season's first day and the day that a unit joined its cluster."""
         return max(self._first_day, membership["from"] or self._first_day)
 
     def _leaders_among(self, units: FileTable) -> FileTable:
         rows = tuple(
-            replace(row, cells={**row.cells, "from": self._since(row)})
+            replace(row, cells={**row.cells, "from": self._member_since(row)})
             for row in units.rows
             if row["role"] in {"HEAD", "DEPUTY"}
         )
         self.details.append(
             both(
                 f"{LEADERS.file}: không có tệp này nên lấy trưởng, phó từ cột role của "
-                f"{units.file}, kể từ {_OR_JOINING}",
+                f"{units.file}, kể từ {_DEFAULT_START_LABEL}",
                 f"{LEADERS.file}: No such file; heads and deputies are taken from the column role "
-                f"of {units.file}, from {prefer_english(_OR_JOINING)}.",
+                f"of {units.file}, from {prefer_english(_DEFAULT_START_LABEL)}.",
             )
         )
-        return FileTable(LEADERS, rows, readable=units.reads("role"), named=units.file)
+        return FileTable(LEADERS, rows, readable=units.could_read("role"), file_name=units.file)
 
     def criteria(self, clusters: FileTable) -> FileTable:
         """Return the criteria. A table without a cluster column applies to every cluster."""
@@ -560,14 +572,16 @@ class _Reading:
         headers = filter(None, (known_header(sheet, _NAMED_CRITERIA) for sheet in sheets))
         layout = _NAMED_CRITERIA if any("code" in h.places for h in headers) else CRITERIA
         table = self._table(layout, *may_lack, names={"cluster": names})
-        is_numbered = plain(table.columns.get("code", "")) in map(plain, FORM["number"])
+        is_numbered = normalised_text(table.columns.get("code", "")) in map(
+            normalised_text, FORM_HEADINGS["number"]
+        )
         if is_numbered and "parent" not in table.columns:  # An office's table, as it was issued.
             content = self._files.content(CRITERIA.file)
             return criteria_table(*content, self._answers, (), names, self.rules.scale.total)
         if table.rows and "cluster" not in table.columns:
             self._remark_on_column(table.place, "cluster", both("mọi cụm, khối", "every cluster"))
             rows = (replace(r, cells={**r.cells, "cluster": c}) for c in names for r in table.rows)
-            table = replace(table, rows=tuple(rows), readable=clusters.readable, _found={})
+            table = replace(table, rows=tuple(rows), readable=clusters.readable, _cache={})
         codes = {(row["cluster"], row["group"], row["code"]) for row in table.rows}
 
         def parent(row: FileRow) -> str | None:
@@ -584,7 +598,7 @@ class _Reading:
         return self._with_defaults(
             table,
             {
-                "name": (lambda row: row["code"], _CODE),
+                "name": (lambda row: row["code"], _CODE_LABEL),
                 "type": (if_scored("graded"), "graded"),
                 "scored_by": (if_scored("SELF"), "SELF"),
             },

@@ -14,8 +14,8 @@ from datetime import date
 from pathlib import Path
 from uuid import uuid4
 
-from ledger.acts.judging import rehearsing
-from ledger.acts.notices import notices_on, on_assumed_values
+from ledger.acts.dry_runs import preview_ledger
+from ledger.acts.notices import assumed_value_notices, notices_on
 from ledger.acts.policy import holds_role
 from ledger.acts.series import ActSeries
 from ledger.aggregates.award import Award, AwardReviewFlagged
@@ -24,16 +24,16 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
-from ledger.desk.drafts.paper_files import FILE_BYTES, KINDS, SentFile
-from ledger.importing.flat_files.comparing import Outcome, RowComparison
+from ledger.desk.drafts.paper_files import FILE_BYTES, FILE_KINDS, SentFile
 from ledger.importing.flat_files.facts import DEFAULT_STATUS, FILES, ROLES, Row
 from ledger.importing.flat_files.folder import FlatFolder, read_folder
 from ledger.importing.flat_files.other_matters import is_no
 from ledger.importing.flat_files.row_acts import GENERIC_BODIES
+from ledger.importing.flat_files.row_comparison import Outcome, RowComparison
 from ledger.importing.flat_files.tables import RATINGS, REPRIMANDS
 from ledger.importing.matching import load_key
 from ledger.importing.season_files import init, season_load
-from ledger.importing.season_files.files import SeasonToml
+from ledger.importing.season_files.season_toml import SeasonToml
 from ledger.journal.cut import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.bilingual import both, english_of, prefer_english
@@ -42,13 +42,14 @@ from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.projections.entry_keys import LOAD
-from ledger.questions.awarding.award_register import AwardTold, quotas_and_awards
+from ledger.questions.awarding.award_register import quotas_and_awards
+from ledger.questions.awarding.award_views import AwardTold
 from ledger.rulebook.leaf import NEW_POINTS
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables.answers import Answers
-from ledger.tables.faults import Detail, FaultyFiles, FileFault, remark_on
+from ledger.tables.faults import FaultyFiles, FileFault, MinorRemark, remark_on
 from ledger.tables.file_table import FileRow, FileTable
-from ledger.tables.left_out import overturns
+from ledger.tables.unread_content import says_overturned
 
 IMPORTER = Actor(person="import", body="PNV", role=Role.STANDING_BODY)
 """The default author. It is no real person, who would be blamed for what they never typed."""
@@ -71,7 +72,7 @@ class FlatLoad:
         defaults: The values that were taken where the files are silent, and can change a result.
         details: The other defaults, and remarks that cannot change a result.
         notes: What else a person should know.
-        against_rules: The awards against which the season's register holds something.
+        awards_against_rules: The season's awards that would break a rule after the load.
     """
 
     def __init__(
@@ -89,13 +90,13 @@ class FlatLoad:
         `progress` is told how many of the facts' rows have been planned.
         NotAllowed: the author may not load this season.
         """
-        self._stored, self.by = ledger, actor or IMPORTER
+        self._stored_ledger, self.by = ledger, actor or IMPORTER
         self._folder = (folder.parent if folder.is_file() else folder).resolve()
-        self._signed: dict[str, SentFile] = {}
+        self._signed_copies: dict[str, SentFile] = {}
         self.faults, self.unchecked = list[FileFault](), 0
         self.counts: dict[str, Counter[Outcome]] = {}
         self.defaults, self.details, self.notes = list[str](), list[str](), list[str]()
-        self.against_rules = list[AwardTold]()
+        self.awards_against_rules = list[AwardTold]()
         files = read_folder(ledger, folder, answers)
         toml, tables = files.toml, files.facts
         self.faults += files.faults
@@ -107,20 +108,20 @@ class FlatLoad:
         rows = [self._row(table, row) for table in tables for row in table.rows]
         self.faults += (fault for table in tables for fault in table.faults)
         self.notes += (remark_on(t.place, says) for t in tables for says in t.remarks)
-        self._series = ActSeries(ledger.expecting(self._signed), self.by, LOAD)
-        self._prepare(toml, is_named=actor is not None)
+        self._series = ActSeries(ledger.expecting(self._signed_copies), self.by, LOAD)
+        self._found_or_authorise(toml, is_named=actor is not None)
         try:
             self.loaded = season_load(
                 self._series.ledger, files, by=self.by, answers=answers, correcting=correct
             )
         except FaultyFiles as faulty:
-            self.faults[:0] = (*faulty.faults, *faulty.unjudged)
+            self.faults[:0] = (*faulty.faults, *faulty.skipped_checks)
             self.faults += _unknown_codes(files)
             units, *_ = files.season_tables
             if "unit" not in units.columns and any(f.column == "unit" for f in self.faults):
                 # The codes were made of the names; an unread column may have the real ones.
                 self.faults[:0] = (FileFault(units.file, 0, "", says) for says in units.remarks)
-            self.unchecked = sum(row.source.sound for row in rows)
+            self.unchecked = sum(row.source.is_readable for row in rows)
             return
         comparison = RowComparison(self._series, self.season, rows, self.by, answers, correct)
         comparison.run(tables, progress)
@@ -138,7 +139,7 @@ class FlatLoad:
     @property
     def events(self) -> Sequence[AnyRecorded]:
         """Return the events that `record` records, with the positions that they would get now."""
-        return self._series.gathered
+        return self._series.buffered_events
 
     @property
     def cluster(self) -> str | None:
@@ -169,7 +170,7 @@ class FlatLoad:
             }
             self._series.record_all(
                 (),
-                [f.storing for h, f in self._signed.items() if h in cited_hashes],
+                [f.store_statement for h, f in self._signed_copies.items() if h in cited_hashes],
                 load_key(self.season, f"{self._digest}.{uuid4().hex}"),
             )
 
@@ -179,7 +180,7 @@ class FlatLoad:
         cells["status"] = source["status"] or DEFAULT_STATUS.get(file)
         if says := _unclear_status(table, source):
             self.faults.append(table.fault(source, "status", says, None))
-            source = replace(source, broken=source.broken | {"status"})
+            source = replace(source, unreadable_columns=source.unreadable_columns | {"status"})
         cells["itemises"] = source["itemises"] and source["itemises"] == "yes"
         if str(source["by"]).upper() in ROLES:
             cells |= {"by": None, "role": source["by"].upper()}
@@ -188,10 +189,10 @@ class FlatLoad:
         if source["file"]:
             copy = self._signed_copy(source["file"])
             if isinstance(copy, SentFile):
-                cells["file"], self._signed[copy.sha256] = copy.sha256, copy
+                cells["file"], self._signed_copies[copy.sha256] = copy.sha256, copy
             else:
                 self.faults.append(table.fault(source, "file", copy, source["file"]))
-                source = replace(source, broken=source.broken | {"file"})
+                source = replace(source, unreadable_columns=source.unreadable_columns | {"file"})
         return Row(file, cells, table, source)
 
     def _signed_copy(self, name: str) -> SentFile | str:
@@ -210,28 +211,25 @@ class FlatLoad:
             return both("không đọc được tệp này", "This file cannot be read.")
         if not copy.fault:
             return copy
-        endings = ", ".join(ending for ending, _ in KINDS.values())
+        endings = ", ".join(ending for ending, _ in FILE_KINDS.values())
         return both(
             copy.fault,
             f"The signed copy must be one of {endings}, with content of that kind, and at most "
             f"{FILE_BYTES // 1024**2} MB.",
         )
 
-    def _prepare(self, toml: SeasonToml, *, is_named: bool) -> None:
+    def _found_or_authorise(self, toml: SeasonToml, *, is_named: bool) -> None:
         """Found the ledger if it is empty.
 
         Raises NotAllowed unless the author acts for the standing body (the council's
         secretariat) and, in a ledger that is not empty, holds that role today.
         """
         ledger, actor = self._series.ledger, self.by
-        if ledger.journal.head()[0]:
-            if actor.role is not Role.STANDING_BODY or not holds_role(
-                ledger, actor, ledger.today()
-            ):
-                raise _no_clerk(actor, is_named=is_named)
-        elif actor.role is not Role.STANDING_BODY:
-            raise _no_clerk(actor, is_named=is_named)
-        elif toml["starts_on"] and toml["council"]:  # otherwise the season's file has faults
+        is_empty = not ledger.journal.head()[0]
+        is_clerk = actor.role is Role.STANDING_BODY
+        if not is_clerk or not (is_empty or holds_role(ledger, actor, ledger.today())):
+            raise _not_clerk_error(actor, is_named=is_named)
+        if is_empty and toml["starts_on"] and toml["council"]:  # without them, the file has faults
             init(
                 ledger, person=actor.person, body=actor.body, council=toml["council"],
                 is_clerk=True, from_day=min(toml["starts_on"], ledger.today()),
@@ -259,26 +257,28 @@ class FlatLoad:
         self.notes += _notes_on_flagged_awards(self._series.ledger, self.events)
         self.notes += (*self.loaded.notices, *self.loaded.remarks)
         if self.events:  # The acts of a series yield no notices, for lack of read models.
-            notices = notices_on(rehearsing(self._stored), self.events)
-            among_defaults = {*on_assumed_values(self.events)}
+            notices = notices_on(preview_ledger(self._stored_ledger), self.events)
+            among_defaults = {*assumed_value_notices(self.events)}
             self.notes += (notice for notice in notices if notice not in among_defaults)
         notes, self.notes = dict.fromkeys(self.notes), []
         for note in notes:
-            (self.details if isinstance(note, Detail) else self.notes).append(note)
-        self.against_rules += (a for a in _awards(self._series.ledger, self.season) if a.faults)
+            (self.details if isinstance(note, MinorRemark) else self.notes).append(note)
+        self.awards_against_rules += (
+            award for award in _awards(self._series.ledger, self.season) if award.faults
+        )
 
 
 def _unclear_status(table: FileTable, row: FileRow) -> str | None:
     """Return why a row without a status cannot get the default one; None if it can."""
     default = DEFAULT_STATUS.get(table.layout.file)
-    if not default or row["status"] or not row.reads("status"):
+    if not default or row["status"] or not row.could_read("status"):
         return None
     if default in table.rows_by("status"):
         return both(
             f"để trống, trong khi dòng khác ghi {default}; hãy ghi rõ",
             f"This cell is empty, while other rows say {default}. State the status.",
         )
-    if overturns(reason := row["reason"] or ""):
+    if says_overturned(reason := row["reason"] or ""):
         return both(
             f"không ghi, mà lý do là «{reason}»; hãy ghi rõ ở cột status",
             f"No status is given, and «{reason}» may not mean {default}. State it in a column "
@@ -305,7 +305,7 @@ def _unknown_codes(folder: FlatFolder) -> Iterator[FileFault]:
             yield from (table.fault(row, column, says, row[column]) for row in unknown)
 
 
-def _no_clerk(actor: Actor, *, is_named: bool) -> NotAllowed:
+def _not_clerk_error(actor: Actor, *, is_named: bool) -> NotAllowed:
     label = f"{actor.person}:{actor.body}:{actor.role.value}" if is_named else actor.person
     return NotAllowed(
         both(
@@ -341,7 +341,7 @@ def _party_organisations(events: Sequence[AnyRecorded]) -> Iterator[str]:
 
 
 def _empty_cells(rows: Sequence[Row]) -> Iterator[tuple[str, str]]:
-    """Yield each column in which new rows have empty cells, and a remark on what they get."""
+    """Yield each column of `_DEFAULTS` that rows leave empty, with a remark on its default."""
     for (file, column), value in _DEFAULTS.items():
         if empty := [row for row in rows if row.file == file and row.source[column] is None]:
             says = both(
@@ -356,7 +356,8 @@ def _notes_on_steep_deductions(
 ) -> Iterator[str]:
     """Yield a warning for each row that removes over three quarters of a criterion's points.
 
-    Such a row may give the amount deducted where the new points belong.
+    Such a row may give the amount deducted where the new points belong. A row that states
+    `from_points` is trusted.
     """
     new = {event.position for event in events}
     earlier = {e.key: e["from_points"] for e in comparison.entries if e.event.position in new}
@@ -377,7 +378,7 @@ def _notes_on_unlisted(comparison: RowComparison) -> Iterator[str]:
     facts = comparison.unlisted_facts()
     for file in FILES:
         if labels := [f"{e.event.position} ({e['unit']})" for e in facts if e.file == file]:
-            events = ", ".join(labels[:_MOST_NAMED]) + ", …" * bool(labels[_MOST_NAMED:])
+            events = ", ".join(labels[:_MOST_NAMED]) + (", …" if len(labels) > _MOST_NAMED else "")
             yield both(
                 f"{file}: {len(labels)} việc trong sổ không có dòng nào, và vẫn được giữ: sự kiện "
                 f"số {events}",
@@ -389,7 +390,7 @@ def _notes_on_unlisted(comparison: RowComparison) -> Iterator[str]:
 def _notes_on_provisional_totals(comparison: RowComparison) -> Iterator[str]:
     """Yield the units with changed points whose total is provisional."""
     for unit in sorted({entry["unit"] for entry in comparison.entries if entry.sets_points}):
-        if missing := ", ".join(comparison.acts.card(unit).sum(Layer.COUNCIL)[1]):
+        if missing := ", ".join(comparison.acts.card(unit).total_and_missing(Layer.COUNCIL)[1]):
             yield both(
                 f"Tổng điểm của {unit} là tạm tính, vì tiêu chí {missing} chưa có điểm của nơi "
                 "được giao chấm; hãy thêm vào adjustments.csv",
@@ -402,8 +403,9 @@ def _notes_on_flagged_awards(ledger: Ledger, events: Sequence[AnyRecorded]) -> I
     """Yield the granted awards that these events leave in doubt."""
     flags = {(e.stream, e.facts.level): e for e in events if type(e.facts) is AwardReviewFlagged}
     for (stream, level), event in flags.items():
-        (award,), flag = ledger.states_of(Award, [stream]), event.facts
-        if award.granted(level) and award.decisions[level].flags:
+        (award,) = ledger.states_of(Award, [stream])
+        flag = event.facts
+        if award.is_granted(level) and award.decisions[level].flags:
             unit = event.stream.rpartition("/")[2]
             yield both(
                 f"{unit}: {flag.words()}",
@@ -413,6 +415,6 @@ def _notes_on_flagged_awards(ledger: Ledger, events: Sequence[AnyRecorded]) -> I
 
 def _awards(ledger: Ledger, season: str) -> Sequence[AwardTold]:
     """Return the rows of the register of awards, as the planned events leave it."""
-    rules = ledger.regulations.of(ledger.state(Season, season), ledger.today())
+    rules = ledger.regulations.for_season(ledger.state(Season, season), ledger.today())
     reckoning = ledger.reckoning(Cut(ledger.journal.head()[0], None))
     return quotas_and_awards(reckoning, season, rules.id)[1]

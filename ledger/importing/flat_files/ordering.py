@@ -1,8 +1,9 @@
-"""Put the rows of a folder in the order in which their facts happened.
+"""Sort the rows of an imported folder of tables into the order in which their facts happened.
 
 Rows are sorted by day, and within a day by table. That leaves open the order of two changes
-to one criterion on one day, which matters because the last one wins. It is inferred from
-the rows' content or from the direction in which the table's dates run, or the user is asked.
+to one criterion on one day, which matters because the last one wins. It is inferred from the rows'
+content: a change from 10 to 8 precedes one from 8 to 7. Failing that, it follows the direction in
+which the table's dates run (`_DOWN` if lower rows are later), or else the user is asked.
 """
 
 from collections import defaultdict
@@ -12,9 +13,9 @@ from itertools import groupby, pairwise, permutations
 from ledger.importing.flat_files.facts import FILES, RecordedFact, Row
 from ledger.kernel.bilingual import both
 from ledger.tables.answers import Answers
-from ledger.tables.candidates import choose
+from ledger.tables.choice_questions import choose
 from ledger.tables.faults import FileFault
-from ledger.tables.questions import CHOICE
+from ledger.tables.questions import CHOICE_PREFIX
 from ledger.tables.table import TableReading
 
 _DOWN, _UP = "down", "up"
@@ -26,7 +27,7 @@ _DIRECTIONS = {
 }
 
 
-def in_order(
+def order_rows(
     rows: Sequence[Row], recorded: Mapping[Row, RecordedFact], answers: Answers
 ) -> tuple[list[Row], list[FileFault]]:
     """Return the rows in order, and a question for each day whose order is unknown.
@@ -34,24 +35,30 @@ def in_order(
     `rows` are as in their files. `recorded` has the facts of those that the ledger already holds.
     """
     directions = {file: _direction([row for row in rows if row.file == file]) for file in FILES}
-    turns = {row: -n if directions[row.file] == _UP else n for n, row in enumerate(rows)}
-    rivals = defaultdict[object, list[Row]](list)
+    sort_positions = {row: -n if directions[row.file] == _UP else n for n, row in enumerate(rows)}
+    same_day_changes = defaultdict[object, list[Row]](list)
     for row in rows:
-        rivals[row.key.file, row.key.unit, row.key.topic, row.key.day].append(row)
+        same_day_changes[row.key.file, row.key.unit, row.key.topic, row.key.day].append(row)
     questions = list[FileFault]()
-    for group in rivals.values():
-        if not group[0].key.day or len({row.values for row in group}) == 1:
+    for group in same_day_changes.values():
+        if not group[0].key.day:  # reprimands and withdrawals, which do not overwrite each other
             continue
-        by_turn = sorted(group, key=turns.__getitem__)
-        evident = _by_content(by_turn) or (by_turn if directions[group[0].file] else None)
-        order = evident or _by_answer(group, recorded, answers, questions)
+        if len({row.values for row in group}) == 1:  # any order gives the same result
+            continue
+        by_position = sorted(group, key=sort_positions.__getitem__)
+        order: Sequence[Row] | None = _order_by_content(by_position)
+        if not order and directions[group[0].file]:
+            order = by_position
+        if not order:
+            order = _order_by_answer(group, recorded, answers, questions)
         # Deal the group's sort positions out again, in the order that was found.
-        turns |= zip(order, [turns[row] for row in by_turn], strict=True)
+        sort_positions |= zip(order, [sort_positions[row] for row in by_position], strict=True)
 
     def sort_key(row: Row) -> tuple[object, ...]:
-        # Only a row that follows the figure of a group or of the total says whether it itemises it.
+        # The column `itemises` says whether a row details an earlier change to a whole group of
+        # criteria, or to the total. So a row that fills it in must come after that change.
         follows_group = row["itemises"] is not None and not directions[row.file]
-        return row.day, FILES.index(row.file), follows_group, turns[row]
+        return row.day, FILES.index(row.file), follows_group, sort_positions[row]
 
     return sorted(rows, key=sort_key), questions
 
@@ -61,41 +68,50 @@ def _direction(rows: Sequence[Row]) -> str | None:
 
     One step back does not make a table run upwards, since a forgotten row is added at the end.
     """
-    steps = [(a, b) for a, b in pairwise(rows) if a.day != b.day]
+    all_steps = [(upper, lower) for upper, lower in pairwise(rows) if upper.day != lower.day]
     blocks = [unit for unit, _ in groupby(row["unit"] for row in rows)]
-    within_units = [(a, b) for a, b in steps if a["unit"] == b["unit"]]
-    for pairs in (steps, within_units if len(blocks) == len({*blocks}) else []):
-        if pairs and all(a.day < b.day for a, b in pairs):
+    has_one_block_per_unit = len(blocks) == len({*blocks})
+    unit_steps = [(upper, lower) for upper, lower in all_steps if upper["unit"] == lower["unit"]]
+    for steps in (all_steps, unit_steps if has_one_block_per_unit else []):
+        if steps and all(upper.day < lower.day for upper, lower in steps):
             return _DOWN
-        if pairs[1:] and all(a.day > b.day for a, b in pairs):
+        if len(steps) > 1 and all(upper.day > lower.day for upper, lower in steps):
             return _UP
     return None
 
 
-def _by_content(rows: Sequence[Row]) -> list[Row] | None:
+def _order_by_content(rows: Sequence[Row]) -> list[Row] | None:
     """Return rows in the only order that their times, statuses or starting points allow."""
+    # `source.times` has the time of day of each date cell that includes one.
     by_time = {time: row for row in rows if (time := dict(row.source.times).get(row.day_column))}
     if len(by_time) == len(rows):
         return [by_time[time] for time in sorted(by_time)]
     provisional = [row for row in rows if row["status"] == "PROVISIONAL"]
-    if len(provisional) == 1 == len(rows) - 1:
+    if len(rows) - 1 == len(provisional) == 1:  # of two rows, the provisional one is the earlier
         return sorted(rows, key=lambda row: row not in provisional)
-    # Look for the order in which the rows chain: each starts from the points of the one before.
+    return _order_by_chained_points(rows)
+
+
+def _order_by_chained_points(rows: Sequence[Row]) -> list[Row] | None:
+    """Return the order in which rows start from the points of the row before; None if ambiguous.
+
+    A row without starting points fits anywhere, so the order with the most links wins.
+    """
     orders = permutations(rows) if len(rows) <= _MOST_PERMUTED else (rows, rows[::-1])
-    by_links = defaultdict[int, list[Sequence[Row]]](list)
+    orders_by_link_count = defaultdict[int, list[Sequence[Row]]](list)
     for order in orders:
-        links = [b["from_points"] == a["to_points"] for a, b in pairwise(order) if _has_start(b)]
+        links = [
+            later["from_points"] == earlier["to_points"]
+            for earlier, later in pairwise(order)
+            if later["from_points"] is not None
+        ]
         if all(links):
-            by_links[len(links)].append(order)
-    best = by_links[max(by_links, default=0)]
-    return [*best[0]] if len(best) == 1 else None
+            orders_by_link_count[len(links)].append(order)
+    best_orders = orders_by_link_count[max(orders_by_link_count, default=0)]
+    return [*best_orders[0]] if len(best_orders) == 1 else None
 
 
-def _has_start(row: Row) -> bool:
-    return row["from_points"] is not None
-
-
-def _by_answer(
+def _order_by_answer(
     rows: Sequence[Row],
     recorded: Mapping[Row, RecordedFact],
     answers: Answers,
@@ -111,10 +127,9 @@ def _by_answer(
     remedy = both("ghi from_points", "from_points in these rows") if first.sets_points else None
     reading = TableReading(first.table.layout, first.table.file, answers)
     question = both("Dòng nào là việc sau?", "Which row happened later?")
-    key = f"{CHOICE}order-{first.file.partition('.')[0]}"
-    if answer := choose(
-        reading, last.remark(last.day_column, says, remedy), question, _DIRECTIONS, key
-    ):
+    key = f"{CHOICE_PREFIX}order-{first.file.partition('.')[0]}"
+    fault = last.remark(last.day_column, says, remedy)
+    if answer := choose(reading, fault, question, _DIRECTIONS, key):
         return rows if answer == _DOWN else rows[::-1]
     if all(row in recorded for row in rows):
         return sorted(rows, key=lambda row: recorded[row].event.order)

@@ -1,11 +1,14 @@
 """Void a recorded fact with the later ones that build on it, so that they can be recorded again.
 
-A folder must give the same results however it came to its last state. Most edits are corrections in
-place. A late row, a removed row or a new order is not: the ledger is rewound to before the fact,
-and the rows are then recorded as an empty ledger would get them.
+A folder of tables is imported again after each edit, and must give the same results whatever
+edits led to its last state. A "fact" is an event described as a table row: `fact["unit"]` is a
+cell, and `fact.file` names the table. Most edits just correct one event. A row that is added late,
+a removed row or a new order needs more: the ledger is rewound to before the fact, and the rows
+are then recorded as an empty ledger would get them. For example, removing the first of two
+adjustments of a criterion voids both; the second is then recorded again from its row.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.importing.flat_files.facts import Fact, RecordedFact, RecordedFacts
@@ -17,9 +20,10 @@ from ledger.kernel.refusals import Refused
 from ledger.ledger import Ledger
 
 _OPEN = {CardStage.SUBMITTED, CardStage.REVIEW}
+"""The stages in which a row can record a scorecard's event again."""
 
 
-class Rewinding:
+class FactRewinder:
     """Voids imported facts, and finds those that no table row could record again."""
 
     def __init__(self, ledger: Ledger, acts: RowActs, entries: RecordedFacts) -> None:
@@ -32,43 +36,53 @@ class Rewinding:
 
         `is_gone` means that `fact` was removed from the folder, so it need not be restorable.
         """
-        falling = [
-            other for other in self._with_dependents(fact) if not is_gone or other is not fact
-        ]
-        return next((other for other in falling if not self._can_record_again(other)), None)
+        for other in self._with_dependents(fact):
+            must_be_restored = not (is_gone and other is fact)
+            if must_be_restored and not self._can_record_again(other):
+                return other
+        return None
 
     def void(self, fact: RecordedFact, reason: str, *, alone: bool = False) -> None:
         """Void a fact, and first the facts that build on it, unless `alone` is set.
 
         Raises Refused if that would void a further event which no table can record again.
         """
-        for falling in [fact] if alone else self._with_dependents(fact):
-            if falling not in self._entries.of_unit(falling["unit"]):
+        for dependent in [fact] if alone else self._with_dependents(fact):
+            if dependent not in self._entries.of_unit(dependent["unit"]):  # already voided
                 continue
-            receipt = self._acts.void(falling.event.position, reason)
-            errors = (e.facts for e in receipt.events if isinstance(e.facts, EnteredInError))
-            for event in self._ledger.journal.chosen([error.position for error in errors]):
-                if event.position != falling.event.position and not _is_added_by_ledger(event):
-                    says = both(
-                        f"sự kiện số {event.position} dựa vào sự kiện số {falling.event.position}; "
-                        "hãy sửa bằng «thidua act»",
-                        f"Event {event.position} depends on event {falling.event.position}, and no "
-                        "table can record it again. Use «thidua act».",
-                    )
-                    raise Refused(says, code="invalid")
-            self.voided += self._entries.of_event(falling.event)
+            position = dependent.event.position
+            receipt = self._acts.void(position, reason)
+            self._require_nothing_else_voided(position, receipt.events)
+            self.voided += self._entries.of_event(dependent.event)
             self._entries.add(receipt.events)
+
+    def _require_nothing_else_voided(
+        self, position: int, new_events: Iterable[AnyRecorded]
+    ) -> None:
+        """Refuse if voiding the event at `position` took along one that would not come back."""
+        voided_positions = [
+            event.facts.position for event in new_events if isinstance(event.facts, EnteredInError)
+        ]
+        for event in self._ledger.journal.events_at(voided_positions):
+            if event.position != position and not _is_added_by_ledger(event):
+                says = both(
+                    f"sự kiện số {event.position} dựa vào sự kiện số {position}; "
+                    "hãy sửa bằng «thidua act»",
+                    f"Event {event.position} depends on event {position}, and no "
+                    "table can record it again. Use «thidua act».",
+                )
+                raise Refused(says, code="invalid")
 
     def _with_dependents(self, fact: RecordedFact) -> list[RecordedFact]:
         """Return a fact, the others of its event, and all that build on them; the latest first."""
-        falling, stack = dict[RecordedFact, None](), [fact]
+        dependents, stack = dict[RecordedFact, None](), [fact]
         while stack:
-            if (current := stack.pop()) not in falling:
-                falling[current] = None
-                stack += (*self._entries.of_event(current.event), *self._building_on(current))
-        return sorted(falling, key=lambda other: other.event.order, reverse=True)
+            if (current := stack.pop()) not in dependents:
+                dependents[current] = None
+                stack += (*self._entries.of_event(current.event), *self._direct_dependents(current))
+        return sorted(dependents, key=lambda other: other.event.order, reverse=True)
 
-    def _building_on(self, fact: RecordedFact) -> Iterator[RecordedFact]:
+    def _direct_dependents(self, fact: RecordedFact) -> Iterator[RecordedFact]:
         for other in self._entries.of_unit(fact["unit"]):
             if other.event.order > fact.event.order and self.is_same_subject(fact, other):
                 yield other
@@ -77,17 +91,21 @@ class Rewinding:
         """Return whether a row can record a fact again, with all that its event says."""
         if Scorecard.owns(fact.event.stream) and self._acts.card(fact["unit"]).stage not in _OPEN:
             return False
-        return fact.is_loaded and not (fact.event.erased or fact.cites_several)
+        # `is_loaded`: it came from a table, not from a command that may say more than a row can.
+        return fact.is_loaded and not (fact.event.erased or fact.cites_several_documents)
 
     def is_same_subject(self, fact: Fact, other: Fact) -> bool:
         """Return whether the order of two facts of one unit matters."""
         if fact.sets_points and other.sets_points:
-            return other["criterion"] is None or self._acts.overlap(fact, other["criterion"])
+            # The criterion is None in a faulty row, which may be meant for any.
+            return other["criterion"] is None or self._acts.shares_points(fact, other["criterion"])
         if {fact.file, other.file} & {REPRIMANDS.file, WITHDRAWALS}:
             return fact.reprimand == other.reprimand
-        return (fact.file, fact["level"]) == (other.file, other["level"])
+        # Two decisions on the same level of award, or two party ratings (which have no `level`).
+        return fact.file == other.file and fact["level"] == other["level"]
 
 
 def _is_added_by_ledger(event: AnyRecorded) -> bool:
     """Return whether the ledger records an event by itself, and so would record it again."""
+    # An event with `restates` is a change of points that only offsets another change.
     return event.facts.nature == "DERIVED" or bool(vars(event.facts).get("restates"))

@@ -3,7 +3,8 @@
 A row of adjustments becomes `scorecard.adjust`, for example. The command is run on behalf
 of whoever decided the fact, such as the cluster's head. Throughout, `wrong` is the recorded
 fact that the row corrects, or None for a new row. A card is a unit's scorecard; its leaves
-are single criteria, and its groups are sums of them.
+are single criteria, and its groups are sums of them. A body is an organisation. Commands take
+`seen`, the value that the author saw before the change (optimistic concurrency).
 """
 
 from collections import defaultdict
@@ -15,7 +16,7 @@ from typing import Any
 from ledger.acts.act import ACTIONS, Desk
 from ledger.acts.awarding.award_flags import step_verdict
 from ledger.acts.lookups import with_groups
-from ledger.acts.organising.new_codes import NewCodes
+from ledger.acts.organising.new_codes import CodeGenerator
 from ledger.acts.scope import Scope, cluster_of, scope_of
 from ledger.acts.submitting import put
 from ledger.aggregates.award import Award
@@ -35,7 +36,7 @@ from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.english.phrases import phrase
-from ledger.importing.flat_files.facts import ROLES, Fact, RecordedFact, Row, name_of
+from ledger.importing.flat_files.facts import ROLES, Fact, RecordedFact, Row, cited_document_name
 from ledger.importing.flat_files.other_matters import is_other_matter
 from ledger.importing.flat_files.tables import (
     ADJUSTMENTS,
@@ -77,7 +78,10 @@ class RowActs:
         self._rows = defaultdict[str, list[Row]](list)
         for row in rows:
             self._rows[row["unit"]].append(row)
-        self._ledger, self._code, self._by, self._correcting = ledger, season, actor, correcting
+        self._ledger = ledger
+        self._season_code = season
+        self._actor = actor
+        self._correction_reason = correcting
         self._season = ledger.state(Season, season)
         self._bodies: dict[BodyKind, str] = {}
 
@@ -97,45 +101,53 @@ class RowActs:
         else:
             name, fields = self._adjustment(row, wrong)
         common = {"on": row.day, "unit": row["unit"], "reason": row["reason"]}
+        # Whether the rows declare that this is not a second deduction for the same reprimand.
         common["other_matter"] = is_other_matter(row, self._rows[row["unit"]]) or None
         if wrong:
             # Rows state points, not amounts, so the later steps of a line keep their points.
             target = {"position": wrong.event.position, "keep_size": False}
-            common["corrects"] = target | {"reason": self._correcting}
-        return self._put(name, **common | {"document": _paper(row)} | fields)
+            common["corrects"] = target | {"reason": self._correction_reason}
+        return self._run_command(name, **common | {"document": _paper(row)} | fields)
 
     def void(self, position: int, reason: str) -> Receipt:
         """Declare an event entered in error, with what depends on it."""
-        return self._put("event.declare-error", position=position, reason=reason, along="DEPENDENT")
+        return self._run_command(
+            "event.declare-error", position=position, reason=reason, along="DEPENDENT"
+        )
 
     def close_empty_review(self, unit: str) -> None:
-        """Void the opening of a review that only a row implied, once no row is left."""
+        """Void a review's opening that only a row implied, if it is the card's last valid event."""
         last = self.card(unit).past[-1:]
         if last and isinstance(last[0].facts, ReviewOpened) and last[0].facts.implied:
-            self.void(last[0].position, self._correcting or "")
+            self.void(last[0].position, self._correction_reason or "")
 
     def open_review_earlier(self, row: Row, reason: str) -> Sequence[AnyRecorded]:
         """Move the opening of a review that a later row implied to the day of this row."""
         for event in self.card(row["unit"]).past:
             if isinstance(event.facts, ReviewOpened) and event.facts.implied and event.on > row.day:
                 corrects = {"position": event.position, "reason": reason}
-                fields = {"on": row.day, "unit": row["unit"], **self._leader(row, "HEAD")}
-                return self._put("scorecard.open-review", corrects=corrects, **fields).events
+                fields = {
+                    "on": row.day,
+                    "unit": row["unit"],
+                    **self._on_behalf_of_leader(row, "HEAD"),
+                }
+                return self._run_command(
+                    "scorecard.open-review", corrects=corrects, **fields
+                ).events
         return ()
 
     def is_outdated(self, award: RecordedFact) -> bool:
-        """Return whether an award's verdict or flags differ from those that it would get now."""
+        """Return whether an award's eligibility verdict or review flags would differ if redone."""
         event, unit, level = award.event, award["unit"], award["level"]
-        mandate = Mandate(by=self._by, on=event.on, dated=True)
+        mandate = Mandate(by=self._actor, on=event.on, dated=True)
         desk = Desk(self._ledger, mandate, scope_of(self._ledger, event, event.on))
-        verdict = step_verdict(desk, self._code, unit, level)
-        decision = self._ledger.state(Award, self._code, unit).decisions[level]
-        is_flagged_in_vain = (
-            decision.position == event.position and decision.flags and not verdict.cause
-        )
-        return verdict.then.differs(event.facts.verdict) or bool(is_flagged_in_vain)
+        verdict = step_verdict(desk, self._season_code, unit, level)
+        decision = self._ledger.state(Award, self._season_code, unit).decisions[level]
+        is_current_decision = decision.position == event.position
+        is_flagged_without_cause = is_current_decision and decision.flags and not verdict.cause
+        return verdict.then.differs(event.facts.verdict) or bool(is_flagged_without_cause)
 
-    def overlap(self, fact: Fact, criterion: str) -> bool:
+    def shares_points(self, fact: Fact, criterion: str) -> bool:
         """Return whether a criterion or a group shares any points with that of a fact."""
         if criterion == fact["criterion"]:
             return True
@@ -151,8 +163,8 @@ class RowActs:
         if cluster := cluster_of(self._ledger, unit, row.day, self._season):
             return cluster
         says = both(
-            f"không có đơn vị {unit} trong năm thi đua {self._code}",
-            f"Season {self._code} has no unit {unit}; see units.csv.",
+            f"không có đơn vị {unit} trong năm thi đua {self._season_code}",
+            f"Season {self._season_code} has no unit {unit}; see units.csv.",
         )
         others = tuple(code for code in self._ledger.states(Unit) if code != unit)
         raise Refused(says, field="unit", code="unknown", expected=others)
@@ -165,56 +177,50 @@ class RowActs:
         last_allowed = last if row.file == REPRIMANDS.file else date.max
         if not first <= row.day <= last_allowed:
             says = both(
-                f"ngoài năm thi đua {self._code}, từ {viet_day(first)} đến {viet_day(last)}",
-                f"This day is outside season {self._code}, which lasts from {first} to {last}.",
+                f"ngoài năm thi đua {self._season_code}, từ {viet_day(first)} đến {viet_day(last)}",
+                f"This day is outside season {self._season_code}, "
+                f"which lasts from {first} to {last}.",
             )
             raise Refused(says, field=row.day_column, code="wrong-day")
 
     def card(self, unit: str, criteria: Collection[str] = ()) -> Scorecard:
         """Return a unit's scorecard, with the group definitions that `criteria` need."""
-        desk = Desk(self._ledger, Mandate(by=self._by, on=date.max), Scope())
-        return with_groups(desk, self._ledger.state(Scorecard, self._code, unit), criteria)
+        desk = Desk(self._ledger, Mandate(by=self._actor, on=date.max), Scope())
+        return with_groups(desk, self._ledger.state(Scorecard, self._season_code, unit), criteria)
 
-    def _put(self, name: str, /, **values: object) -> Receipt:
+    def _run_command(self, name: str, /, **values: object) -> Receipt:
         """Run a command with those of the values that it accepts."""
-        action, values = ACTIONS[name], {"season": self._code, **values}
+        action, values = ACTIONS[name], {"season": self._season_code, **values}
         body = {n: v for n, v in values.items() if n in action.body.model_fields and v is not None}
         path = {n: values[n] for n in action.parameters}
-        return put(self._ledger, name, path, action.body(**body), by=self._by)
+        return put(self._ledger, name, path, action.body(**body), by=self._actor)
 
     def _reprimand(self, rows: Sequence[Row], wrong: RecordedFact | None) -> _Request:
-        row, month = rows[0], f"{rows[0].day:%Y-%m}"
+        """Return the command that forwards a document in a new batch, or corrects its batch."""
+        row, batch_month = rows[0], f"{rows[0].day:%Y-%m}"
         if wrong:
             batch, old_batch = wrong.event.stream.rpartition("/")[2], wrong.event.facts
             documents = [entry.model_dump(exclude_none=True) for entry in old_batch.documents]
             wrong_entry = next(entry for entry in documents if entry["code"] == wrong["code"])
             wrong_entry["kind"] = row["kind"]
             wrong_entry["document"] |= _paper(row)
-            month = old_batch.month if documents[1:] else month
+            batch_month = old_batch.month if len(documents) > 1 else batch_month
         else:
-            streams = self._ledger.journal.streams(ReprimandBatch.stream_prefix(self._code))
-            codes = (f"{month}-{n}" for n in count(1))
-            batch = next(c for c in codes if ReprimandBatch.stream_id(self._code, c) not in streams)
-            # One document may reprimand some units and only remind others.
-            parts: dict[object, dict[str, Any]] = {}
-            for unit_row in sorted(rows, key=lambda unit_row: unit_row["unit"]):
-                new = {
-                    "code": str(len(parts) + 1),
-                    "document": _paper(unit_row),
-                    "kind": unit_row["kind"],
-                }
-                part = parts.setdefault(
-                    (unit_row["kind"], unit_row["subject"]), new | {"units": []}
-                )
-                part["units"].append(unit_row["unit"])
-            documents = [*parts.values()]
+            batch = self._unused_batch_code(batch_month)
+            documents = _batch_entries(rows)
         sent_on = row["sent_on"] or (wrong and wrong["sent_on"])
         return "reprimand.forward", {
             "on": sent_on or max(entry["document"]["date"] for entry in documents),
-            "sent_on": sent_on, "assumed": ["sent_on"], "batch": batch, "month": month,
+            "sent_on": sent_on, "assumed": ["sent_on"], "batch": batch, "month": batch_month,
             "adds_units": True,  # the rows were compared with the recorded documents
-            "documents": documents, "on_behalf_of": self._body(BodyKind.OFFICE),
+            "documents": documents, "on_behalf_of": self._deciding_body(BodyKind.OFFICE),
         }  # fmt: skip
+
+    def _unused_batch_code(self, month: str) -> str:
+        season = self._season_code
+        streams = self._ledger.journal.streams(ReprimandBatch.stream_prefix(season))
+        codes = (f"{month}-{number}" for number in count(1))
+        return next(code for code in codes if ReprimandBatch.stream_id(season, code) not in streams)
 
     def _withdrawal(self, row: Row) -> _Request:
         reference = self._find_reprimand(row["unit"], row["document"])
@@ -222,11 +228,12 @@ class RowActs:
             "batch": reference["batch"], "code": reference["document"], "units": [row["unit"]],
             "document": {"printed": row["subject"] or REPRIMANDS.file, "date": row.day},
             "reason": row["reason"] or f"Theo {REPRIMANDS.file}",
-            "on_behalf_of": self._body(BodyKind.OFFICE),
+            "on_behalf_of": self._deciding_body(BodyKind.OFFICE),
         }  # fmt: skip
 
     def _rating(self, row: Row, wrong: RecordedFact | None) -> _Request:
-        committee = self._body(BodyKind.PARTY_COMMITTEE)
+        """Return the command that records a unit's party rating, or revises an existing one."""
+        committee = self._deciding_body(BodyKind.PARTY_COMMITTEE)
         rated_by = row["rated_by"] or (wrong and wrong["rated_by"])
         fields = {
             "on_behalf_of": committee, "level": row["party_rating"], "status": row["status"],
@@ -240,31 +247,22 @@ class RowActs:
             }
             if not isinstance(old_rating, PartyRatingRevised):
                 return "party-rating.record", fields
-            status = old_rating.status
-        else:
-            organisations = self._ledger.states(PartyOrganisation).items()
-            code = next(
-                (c for c, party in organisations if row["unit"] in party.units(row.day)), None
-            )
-            rating = self._ledger.state(PartyRating, self._code, code).rating if code else None
-            fields |= {"organisation": code, "seen": rating and rating.level}
-            if not rating or (rating.status, row["status"]) == ("PROVISIONAL", "OFFICIAL"):
-                entry = {"unit": row["unit"], "level": row["party_rating"], "seen": fields["seen"]}
-                return "party-rating.record-units", fields | {"ratings": [entry]}
-            status = rating.status
-        if status != row["status"]:
-            says = both(
-                "dòng này điều chỉnh một xếp loại đã có, nên phải cùng trạng thái",
-                "This row revises an earlier rating, so it must have the same status.",
-            )
-            raise Refused(says, field="status", expected=(status,))
-        if not (reason := row["reason"] or (wrong and wrong["reason"])):
-            says = both(
-                "đơn vị đã có xếp loại; điều chỉnh xếp loại thì phải nêu lý do",
-                "The unit already has a rating, so this row revises it and needs a reason.",
-            )
-            raise Refused(says, field="reason")
-        return "party-rating.revise", fields | {"reason": reason}
+            return _rating_revision(row, wrong, fields, earlier_status=old_rating.status)
+        code = self._party_organisation_of(row)
+        rating = self._ledger.state(PartyRating, self._season_code, code).rating if code else None
+        fields |= {"organisation": code, "seen": rating and rating.level}
+        # The official rating that follows a provisional one is not a revision.
+        if not rating or (rating.status == "PROVISIONAL" and row["status"] == "OFFICIAL"):
+            entry = {"unit": row["unit"], "level": row["party_rating"], "seen": fields["seen"]}
+            return "party-rating.record-units", fields | {"ratings": [entry]}
+        return _rating_revision(row, wrong, fields, earlier_status=rating.status)
+
+    def _party_organisation_of(self, row: Row) -> str | None:
+        """Return the code of the party organisation that covers a row's unit on its day."""
+        for code, organisation in self._ledger.states(PartyOrganisation).items():
+            if row["unit"] in organisation.units(row.day):
+                return code
+        return None
 
     def _award(self, row: Row) -> _Request:
         rules, level = self._rules(row), row["level"]
@@ -275,7 +273,11 @@ class RowActs:
             )
             raise Refused(says, field="level", code="unknown", expected=tuple(rules.rank))
         kind = BodyKind.__members__.get(rules.grantor(level), BodyKind.CITY)
-        fields = {"outcome": row["status"], "level": level, "on_behalf_of": self._body(kind)}
+        fields = {
+            "outcome": row["status"],
+            "level": level,
+            "on_behalf_of": self._deciding_body(kind),
+        }
         return "award.decide", fields
 
     def _council_decision(self, row: Row, wrong: RecordedFact | None) -> _Request:
@@ -305,41 +307,47 @@ class RowActs:
         paper = _paper(row)
         row = row.completed_by(wrong)
         if wrong:
-            is_first = isinstance(wrong.event.facts, CriterionScored)
+            is_first_score = isinstance(wrong.event.facts, CriterionScored)
+        elif row["reprimand"]:
+            is_first_score = False
         else:
-            is_first = not row["reprimand"] and card.figure(row["criterion"], Layer.AGREED) is None
-        is_of_cluster = not (leaf and is_first) or leaf.scored_by == "HEAD"
-        author = self._author(row) if is_of_cluster else self._leader(row, "HEAD")
+            is_first_score = card.figure(row["criterion"], Layer.AGREED) is None
+        if leaf and is_first_score and leaf.scored_by != "HEAD":
+            # Another body gives this score. The head is only the author of the review's opening.
+            author = self._on_behalf_of_leader(row, "HEAD")
+        else:
+            author = self._author(row)
         if card.stage is CardStage.SUBMITTED:
-            # A table marks the opening as implied: no document states it.
-            self._put(
+            # Open the review by the table command, which marks it as implied by no document.
+            self._run_command(
                 "cluster.adjust", on=row.day, cluster=self.cluster_of(row), **author,
                 table=[{"unit": row["unit"], "opened": True}],
             )  # fmt: skip
-        if leaf and is_first:
-            if row["from_points"] not in {None, card.own.get(row["criterion"])}:
-                says = both(
-                    "tiêu chí này chưa có điểm của nơi được giao chấm; hãy để trống",
-                    "This criterion has no points from its scorer yet. Leave the cell empty.",
-                )
-                raise Refused(says, field="from_points")
+        if leaf and is_first_score:
+            _require_no_starting_points(row, card)
             if leaf.scored_by == "HEAD":
                 line |= author
-            elif leaf.scored_by != "STANDING_BODY":
+            elif leaf.scored_by != "STANDING_BODY":  # which runs the import in its own name
                 line |= {"on_behalf_of": leaf.scored_by, "source": paper}
             return "scorecard.score", line | {"documents": [paper]}
         if not row["reprimand"]:
             return "scorecard.adjust", line | author | {"documents": [paper]}
+        return self._deduction_or_reversal(row, wrong, card, line | author)
+
+    def _deduction_or_reversal(
+        self, row: Row, wrong: RecordedFact | None, card: Scorecard, fields: dict[str, Any]
+    ) -> _Request:
+        """Return the command that deducts for a reprimand, or gives back a withdrawn one's cost."""
         reference = self._find_reprimand(row["unit"], row["reprimand"])
-        batch = self._ledger.state(ReprimandBatch, self._code, reference["batch"])
-        withdrawal = batch.withdrawal(reference["document"], row["unit"])
+        batch = self._ledger.state(ReprimandBatch, self._season_code, reference["batch"])
+        withdrawal = batch.withdrawal_position(reference["document"], row["unit"])
         is_reversal = isinstance(wrong.event.facts, ReprimandReversed) if wrong else withdrawal
         if is_reversal and (batch.stream, reference["document"]) in card.reprimands:
-            return "scorecard.reverse-reprimand", line | author | {"withdrawal": withdrawal}
+            return "scorecard.reverse-reprimand", fields | {"withdrawal": withdrawal}
         # With both the amount and the points, a later correction keeps the row's points.
         before = wrong["from_points"] if wrong else card.figure(row["criterion"], Layer.AGREED)
         amount = before - row["to_points"] if before and before > row["to_points"] else None
-        return "scorecard.apply-reprimand", line | author | reference | {"amount": amount}
+        return "scorecard.apply-reprimand", fields | reference | {"amount": amount}
 
     def _line(
         self, row: Row, wrong: RecordedFact | None, layer: Layer
@@ -353,14 +361,15 @@ class RowActs:
                 f"{unit} has no self-score to change; see self_scores.csv.",
             )
             raise Refused(says, field="unit")
-        if not card.has(criterion):
+        if not card.has_criterion_or_group(criterion):
             says = both(
                 f"phiếu của {unit} không có tiêu chí {criterion}; tổng điểm ghi là {TOTAL_LINE}",
                 f"{unit} has no criterion or group {criterion}. The total's code is {TOTAL_LINE}.",
             )
             raise Refused(says, field="criterion", code="unknown", expected=tuple(card.leaves))
-        if card.unitemised_groups(criterion, layer) and row["itemises"] is None and not wrong:
-            group = card.unitemised_groups(criterion, layer)[0]
+        groups_changed_as_whole = card.unitemised_groups(criterion, layer)
+        if groups_changed_as_whole and row["itemises"] is None and not wrong:
+            group = groups_changed_as_whole[0]  # the innermost
             says = both(
                 f"{group} có điểm chưa chia theo tiêu chí: ghi yes nếu thay đổi này đã nằm trong "
                 "điểm đó, no nếu là thay đổi mới",
@@ -378,10 +387,10 @@ class RowActs:
     def _author(self, row: Row) -> dict[str, Any]:
         """Return the fields that attribute a change to the head, or to a deputy the row names."""
         cluster = self._ledger.state(Cluster, self.cluster_of(row))
-        head, deputy = (cluster.holder(role, row.day, self._code) for role in ROLES)
+        head, deputy = (cluster.holder(role, row.day, self._season_code) for role in ROLES)
         named_author = row["by"] or row["role"]
         if deputy and named_author in {"DEPUTY", deputy}:
-            return self._leader(row, "DEPUTY")
+            return self._on_behalf_of_leader(row, "DEPUTY")
         if head and named_author not in {None, "HEAD", head}:
             says = both(
                 "chỉ cụm, khối trưởng hoặc phó của ngày đó điều chỉnh điểm; việc của Hội đồng thì "
@@ -398,12 +407,12 @@ class RowActs:
                 f"{head} heads the cluster. Say in a column «by» who changed its own points.",
             )
             raise Refused(says, field="by", code="invalid", expected=(deputy, head))
-        return self._leader(row, "HEAD")
+        return self._on_behalf_of_leader(row, "HEAD")
 
-    def _leader(self, row: Row, role: Leads) -> dict[str, Any]:
+    def _on_behalf_of_leader(self, row: Row, role: Leads) -> dict[str, Any]:
         """Return the fields that attribute an act to a leader of the unit's cluster on that day."""
         cluster = self.cluster_of(row)
-        if leader := self._ledger.state(Cluster, cluster).holder(role, row.day, self._code):
+        if leader := self._ledger.state(Cluster, cluster).holder(role, row.day, self._season_code):
             return {"on_behalf_of": leader, "represented": role, "source": _paper(row)}
         if not self._rules(row).scoring.review:  # then the standing body acts in its own name
             return {}
@@ -418,24 +427,26 @@ class RowActs:
         """Return the batch and the code of a reprimand of a unit."""
         references = {
             reprimand.document.printed: {"batch": code, "document": reprimand.code}
-            for code, batch in self._ledger.states(ReprimandBatch, self._code).items()
+            for code, batch in self._ledger.states(ReprimandBatch, self._season_code).items()
             for reprimand in batch.documents.values()
             if unit in reprimand.units
         }
-        by_name = {name_of(citation): reference for citation, reference in references.items()}
-        if name_of(document) not in by_name:
+        by_name = {
+            cited_document_name(citation): reference for citation, reference in references.items()
+        }
+        if cited_document_name(document) not in by_name:
             says = both(
                 f"đến ngày này {unit} không có văn bản phê bình, nhắc nhở đó",
                 f"{unit} has no such reprimand up to this day; see reprimands.csv.",
             )
             raise Refused(says, field="reprimand", expected=tuple(references))
-        return by_name[name_of(document)]
+        return by_name[cited_document_name(document)]
 
     def _rules(self, row: Row) -> Regulation:
-        return self._ledger.regulations.of(self._season, self._season.within(row.day))
+        return self._ledger.regulations.for_season(self._season, self._season.clamp_date(row.day))
 
-    def _body(self, kind: BodyKind) -> str:
-        """Return the council's one body of a kind. If it has none, register a generic one."""
+    def _deciding_body(self, kind: BodyKind) -> str:
+        """Return the council's body of a kind; register one if none, and refuse if several."""
         if kind in self._bodies:
             return self._bodies[kind]
         council, first_day = self._season.council, self._season.starts_on
@@ -445,7 +456,7 @@ class RowActs:
                 continue
             if kind is BodyKind.CITY or any(term.what == council for term in body.councils):
                 codes.append(code)
-        if codes[1:]:
+        if len(codes) > 1:
             says = both(
                 f"sổ có nhiều {kind.viet} ({', '.join(codes)}); hãy ghi bằng «thidua act»",
                 f"The ledger has several bodies of the kind {kind.value} ({', '.join(codes)}), "
@@ -454,8 +465,8 @@ class RowActs:
             raise Refused(says)
         if not codes:
             name = GENERIC_BODIES.get(kind.value, phrase(kind.viet))
-            codes = [NewCodes(self._ledger).of(name)]
-            self._put(
+            codes = [CodeGenerator(self._ledger).code_for(name)]
+            self._run_command(
                 "body.register",
                 code=codes[0],
                 name=as_recorded(name),
@@ -463,8 +474,47 @@ class RowActs:
                 from_day=first_day,
             )
             if kind is not BodyKind.CITY:
-                self._put("body.bind", body=codes[0], council=council, from_day=first_day)
+                self._run_command("body.bind", body=codes[0], council=council, from_day=first_day)
         return self._bodies.setdefault(kind, codes[0])
+
+
+def _batch_entries(rows: Sequence[Row]) -> list[dict[str, Any]]:
+    """Group one document's rows by kind and subject: it may reprimand some units, remind others."""
+    entries: dict[object, dict[str, Any]] = {}
+    for row in sorted(rows, key=lambda row: row["unit"]):
+        new_entry = {"code": str(len(entries) + 1), "document": _paper(row), "kind": row["kind"]}
+        entry = entries.setdefault((row["kind"], row["subject"]), new_entry | {"units": []})
+        entry["units"].append(row["unit"])
+    return [*entries.values()]
+
+
+def _rating_revision(
+    row: Row, wrong: RecordedFact | None, fields: dict[str, Any], *, earlier_status: str
+) -> _Request:
+    """Return the command that revises a party rating. It needs the same status, and a reason."""
+    if earlier_status != row["status"]:
+        says = both(
+            "dòng này điều chỉnh một xếp loại đã có, nên phải cùng trạng thái",
+            "This row revises an earlier rating, so it must have the same status.",
+        )
+        raise Refused(says, field="status", expected=(earlier_status,))
+    if not (reason := row["reason"] or (wrong and wrong["reason"])):
+        says = both(
+            "đơn vị đã có xếp loại; điều chỉnh xếp loại thì phải nêu lý do",
+            "The unit already has a rating, so this row revises it and needs a reason.",
+        )
+        raise Refused(says, field="reason")
+    return "party-rating.revise", fields | {"reason": reason}
+
+
+def _require_no_starting_points(row: Row, card: Scorecard) -> None:
+    """Refuse a criterion's first score that starts from any points but the unit's self-score."""
+    if row["from_points"] not in {None, card.own.get(row["criterion"])}:
+        says = both(
+            "tiêu chí này chưa có điểm của nơi được giao chấm; hãy để trống",
+            "This criterion has no points from its scorer yet. Leave the cell empty.",
+        )
+        raise Refused(says, field="from_points")
 
 
 def _paper(row: Row) -> dict[str, Any]:

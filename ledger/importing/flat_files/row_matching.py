@@ -11,7 +11,13 @@ from hashlib import sha256
 
 from ledger.importing.flat_files.facts import Fact, RecordedFact, RecordedFacts, Row
 from ledger.importing.flat_files.tables import ADJUSTMENTS, REPRIMANDS, WITHDRAWALS
-from ledger.importing.matching import UNSTATED, ValueMismatch, compare, goes_by_file, pair
+from ledger.importing.matching import (
+    UNSTATED,
+    ValueMismatch,
+    ask_if_files_are_right,
+    compare,
+    pair_rows_with_facts,
+)
 from ledger.kernel.bilingual import both
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FileFault, printable_excerpt
@@ -37,24 +43,27 @@ class RowMatching:
     def __init__(
         self, rows: Sequence[Row], entries: RecordedFacts, answers: Answers, correcting: str | None
     ) -> None:
-        self._rows, self._answers, self._correcting = rows, answers, correcting
+        self._rows, self._answers, self._correction_reason = rows, answers, correcting
         self.faults, self.warnings = list[FileFault](), list[FileFault]()
-        self.facts = pair({r: _marks(r) for r in rows}, {fact: _marks(fact) for fact in entries})
+        self.facts = pair_rows_with_facts(
+            {r: _match_keys(r) for r in rows}, {fact: _match_keys(fact) for fact in entries}
+        )
         self.changed, self.skipped, self.undecided = set[Row](), set[Row](), set[Row]()
         self.gone = list[RecordedFact]()
         paired_facts = {*self.facts.values()}
         self._loaded = [fact for fact in entries if fact.is_loaded]
         self.unlisted = [fact for fact in self._loaded if fact not in paired_facts]
         self.digest = sha256(repr([row.key for row in rows]).encode()).hexdigest()[:16]
-        by_key, namesakes = {row.key: row for row in rows}, Counter(fact.key for fact in entries)
+        by_key = {row.key: row for row in rows}
+        namesakes = Counter(fact.key for fact in entries)  # how many recorded facts share each key
         comparison = compare(
-            {row: row.stated | _identity(row) for row in rows},
-            {row: fact.stated | _identity(fact) for row, fact in self.facts.items()},
-            ((by_key[f.key], f.stated) for f in entries.voided_by_acts if f.key in by_key),
+            {row: row.compared_cells | _identity(row) for row in rows},
+            {row: fact.compared_cells | _identity(fact) for row, fact in self.facts.items()},
+            ((by_key[f.key], f.compared_cells) for f in entries.voided_by_acts if f.key in by_key),
         )
         for row in rows:
             is_wanted = row in comparison.changed or (
-                row in comparison.former and self._revives(row)
+                row in comparison.matching_voided and self._ask_to_restore(row)
             )
             if is_wanted and row in self.facts:
                 self._require_correction(row, comparison.differences[row], namesakes[row.key])
@@ -62,26 +71,28 @@ class RowMatching:
     def ask_about_unlisted(self, tables: Sequence[FileTable], faulty: Collection[str]) -> None:
         """Ask whether to void the imported facts that a table no longer lists.
 
-        A table that has only new rows is an addition, so only the facts that resemble those
-        rows are asked about. Tables named in `faulty` are skipped: their faulty rows may be the
-        missing ones.
+        Without `--correct`, a table that has only new rows is an addition, so only the facts that
+        resemble those rows are asked about. Tables named in `faulty` are skipped: their faulty
+        rows may be the missing ones.
         """
         last = max(self._loaded, key=lambda fact: fact.event.position, default=None)
-        if last and self.digest in (last.event.command or "") and not self._correcting:
+        if last and self.digest in (last.event.command or "") and not self._correction_reason:
             return  # The last load had these very rows, so what it lacks was settled then.
         for table in (table for table in tables if table.layout.file not in faulty):
             files = {table.layout.file, WITHDRAWALS if "withdrawn_on" in table.columns else None}
             rows = [row for row in self._rows if row.file in files]
             facts = [fact for fact in self.unlisted if fact.file in files]
-            is_resent = self._correcting or not rows or any(row in self.facts for row in rows)
+            is_resent = (
+                self._correction_reason or not rows or any(row in self.facts for row in rows)
+            )
             if not is_resent:
-                hints = {hint for row in rows for hint in _hints(row)}
-                facts = [fact for fact in facts if not hints.isdisjoint(_hints(fact))]
-            if facts and self._goes_by_file(table, _no_row(table, facts)):
+                hints = {hint for row in rows for hint in _loose_match_keys(row)}
+                facts = [fact for fact in facts if not hints.isdisjoint(_loose_match_keys(fact))]
+            if facts and self._goes_by_file(table, _unlisted_facts_message(table, facts)):
                 self.gone += facts
-                self.warnings.append(_no_row(table, facts, is_voided=True))
+                self.warnings.append(_unlisted_facts_message(table, facts, is_voided=True))
 
-    def _revives(self, row: Row) -> bool | None:
+    def _ask_to_restore(self, row: Row) -> bool | None:
         """Ask whether a row restores a fact that a command voided or corrected; None if open."""
         says = both(
             "việc này từng có trong sổ, sau đó đã được sửa hoặc đã bỏ",
@@ -93,8 +104,9 @@ class RowMatching:
         return is_revived
 
     def _goes_by_file(self, table: FileTable, fault: FileFault) -> bool | None:
+        """Ask whether the file (True) or the ledger (False) is right; None while unanswered."""
         reading = TableReading(table.layout, table.file, self._answers)
-        answer = goes_by_file(reading, fault, self._correcting)
+        answer = ask_if_files_are_right(reading, fault, self._correction_reason)
         self.faults += reading.faults
         return answer
 
@@ -104,10 +116,8 @@ class RowMatching:
         """Note a row as a correction, or add the fault that says why it cannot be one."""
         wrong, labels = self.facts[row], [difference.label for difference in differing]
         column = {"day": row.day_column, "role": "by"}.get(labels[0], labels[0])
-        position, old_text = (
-            wrong.event.position,
-            printable_excerpt(str(wrong[labels[0]] or wrong[column] or "")),
-        )
+        position = wrong.event.position
+        old_text = printable_excerpt(str(wrong[labels[0]] or wrong[column] or ""))
         vietnamese = f"sự kiện số {position} ghi «{old_text}»"
         english = f"Event {position} has «{old_text}»."
         if wrong.key != row.key:
@@ -119,13 +129,13 @@ class RowMatching:
         elif "status" in labels and row.source["status"] is None:
             vietnamese += f"; ô status để trống nghĩa là {row['status']}, hãy ghi rõ"
             english += f" An empty status would mean {row['status']}; fill it in."
-        elif wrong.cites_several:
+        elif wrong.cites_several_documents:
             vietnamese += "; việc đó dẫn nhiều văn bản, nên hãy sửa bằng «thidua act»"
             english += " It cites several documents, so correct it with «thidua act»."
         elif wrong.event.erased and row["reason"] not in {None, "", "erased"}:
             vietnamese += "; lý do của nó đã xóa theo luật, nên hãy ghi «erased» vào ô reason"
             english += " Its reason was erased by law, so write «erased» in the reason cell."
-        elif not self._correcting:
+        elif not self._correction_reason:
             vietnamese += "; muốn sửa sổ thì thêm --correct LÝ_DO"
             english += " To correct the ledger, add --correct REASON."
         else:
@@ -141,7 +151,7 @@ class RowMatching:
         self.faults.append(row.remark(column, both(vietnamese, english)))
 
 
-def _marks(fact: Fact) -> list[Hashable]:
+def _match_keys(fact: Fact) -> list[Hashable]:
     """Return the keys by which a row is paired with a fact, from the strongest to the weakest.
 
     The last lets a row have another day or document than its fact.
@@ -156,7 +166,7 @@ def _identity(fact: Fact) -> dict[str, object]:
     return {"day": key.day, "document": key.document, **reprimand}
 
 
-def _hints(fact: Fact) -> list[Hashable]:
+def _loose_match_keys(fact: Fact) -> list[Hashable]:
     """Return loose match keys: a new row that shares one with a fact may be meant to replace it."""
     file, unit, topic, day, document, _ = fact.key
     if file in {REPRIMANDS.file, WITHDRAWALS}:
@@ -169,18 +179,19 @@ def _hints(fact: Fact) -> list[Hashable]:
     return hints if is_follow_up else [*hints, (file, unit, topic, day)]
 
 
-def _no_row(
+def _unlisted_facts_message(
     table: FileTable, facts: Sequence[RecordedFact], *, is_voided: bool = False
 ) -> FileFault:
     """Return the message that some facts of an earlier load have no row any more."""
     labels = [
-        f"{f.event.position} ({f['unit']}, {printable_excerpt(f['document'] or '')})" for f in facts
+        f"{fact.event.position} ({fact['unit']}, {printable_excerpt(fact['document'] or '')})"
+        for fact in facts
     ]
-    events = ", ".join(labels[:_MOST_NAMED]) + ", …" * bool(labels[_MOST_NAMED:])
+    events = ", ".join(labels[:_MOST_NAMED]) + (", …" if len(labels) > _MOST_NAMED else "")
     says = both(
-        f"{len(facts)} việc đã nạp không còn dòng nào{', nên đã bỏ' * is_voided}: "
+        f"{len(facts)} việc đã nạp không còn dòng nào{', nên đã bỏ' if is_voided else ''}: "
         f"sự kiện số {events}",
         f"No row lists {len(facts)} of the facts that were loaded before"
-        f"{', so they are voided' * is_voided}: events {events}.",
+        f"{', so they are voided' if is_voided else ''}: events {events}.",
     )
     return FileFault(table.file, 0, "", says)

@@ -2,7 +2,7 @@
 
 They are reprimands, adjustments, council decisions, party ratings and awards. Columns are
 named as in the feeds, with English and Vietnamese aliases. A reader, such as `an_option`,
-parses one cell or raises BadCell. `spare` declares an optional column.
+parses one cell or raises BadCell. A `Layout` is a file's name and its columns.
 """
 
 from collections import Counter
@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import wraps
 
 from ledger.english import english
-from ledger.importing.flat_files.finding import NamedFiles, read_flat
+from ledger.importing.flat_files.table_discovery import NamedFiles, read_flat_table
 from ledger.kernel.bilingual import both
 from ledger.rulebook.regulation import AWARDS as AWARD_NAMES
 from ledger.rulebook.regulation import Regulation
@@ -27,17 +27,18 @@ from ledger.tables.cells import (
     code_as_shown,
     points,
 )
-from ledger.tables.file_table import Column, FileTable, Layout, spare
+from ledger.tables.file_table import Column, FileTable, Layout, optional_column
 from ledger.tables.files.sheets import Cell
-from ledger.tables.headings import plain
+from ledger.tables.headings import normalised_text
 from ledger.tables.named_codes import accepting_names
-from ledger.tables.scores.issued import code_meant
+from ledger.tables.scores.reference_data import match_code_ignoring_case
 
 
 def an_option(*codes: str, names: Collection[tuple[str, str]] = (), **other_words: str) -> Reader:
     """Return a reader of one of the codes, in any case, and with spaces or hyphens for «_».
 
     `names` are pairs of a code and a name. A name that only one code has is accepted too.
+    `other_words` maps further accepted words to their codes.
 
     >>> an_option("NOT_COMPLETED")("Not completed", NOTHING_ANSWERED)
     'NOT_COMPLETED'
@@ -69,18 +70,18 @@ def a_criterion_among(codes: Collection[str], names: Collection[tuple[str, str]]
     >>> a_criterion_among(["1.2"])(1.2, NOTHING_ANSWERED)
     '1.2'
     """
-    pairs = {(code, plain(name)) for code, name in names}
+    pairs = {(code, normalised_text(name)) for code, name in names}
     counts = Counter(code for code, _ in pairs)
     by_name = {name: code for name, code in _by_sole_name(pairs).items() if counts[code] == 1}
 
     @wraps(a_criterion)
     def criterion(cell: Cell, _: Answers = NOTHING_ANSWERED) -> str:
-        text = code_meant(code_as_shown(cell).rstrip("."), codes)
-        if text not in codes and text[:1].isalpha() and plain(cell) in by_name:
-            return by_name[plain(cell)]
+        text = match_code_ignoring_case(code_as_shown(cell).rstrip("."), codes)
+        if text not in codes and text[:1].isalpha() and normalised_text(cell) in by_name:
+            return by_name[normalised_text(cell)]
         integer, comma, decimals = code_as_shown(cell).partition(",")
         if not (comma and integer.isdigit() and decimals.isdigit()):
-            return code_meant(a_criterion(cell), codes)
+            return match_code_ignoring_case(a_criterion(cell), codes)
         code = f"{integer}.{decimals}"
         if f"{code}0" in codes:
             raise BadCell(
@@ -129,18 +130,18 @@ _DOCUMENT = Column(
     a_text,
     headings=("document_number", "document_no", "decision_number", "decision_no", "number"),
 )
-_REASON = spare("reason", a_text)
+_REASON = optional_column("reason", a_text)
 _NEW_POINTS = ("final_points", "adjusted_points", "new_score", "adjusted_score", "final_score")
 _LINE = (
     _UNIT,
     Column("criterion", a_criterion, headings=(*CRITERION_HEADINGS, "code")),
     Column("to_points", points, headings=("new_points", *_NEW_POINTS, "points")),
-    spare("from_points", points, "seen"),
+    optional_column("from_points", points, "seen"),
     _DAY,
     _DOCUMENT,
     Column("reason", a_text),
-    spare("reprimand", a_text),
-    spare("itemises", a_choice("yes", "no")),
+    optional_column("reprimand", a_text),
+    optional_column("itemises", a_choice("yes", "no")),
 )
 
 REPRIMANDS = Layout("reprimands.csv", (
@@ -148,15 +149,19 @@ REPRIMANDS = Layout("reprimands.csv", (
     Column("kind", _KINDS),
     Column("issued_on", a_day, headings=("issued_at", "date", "day")),
     _DOCUMENT,
-    spare("subject", a_text, "reason"),
-    spare("sent_on", a_day),
-    spare("withdrawn_on", a_day, "withdrawal_date", "withdrawn_date", "date_withdrawn"),
-    spare("withdrawal", a_text, "withdrawal_document", "withdrawn_by"),
-    spare("withdrawal_reason", a_text),
-), telling=("issued_by", "issuer", "issuing_body", "Nơi ban hành", "Cơ quan ban hành"))  # fmt: skip
+    optional_column("subject", a_text, "reason"),
+    optional_column("sent_on", a_day),
+    optional_column("withdrawn_on", a_day, "withdrawal_date", "withdrawn_date", "date_withdrawn"),
+    optional_column("withdrawal", a_text, "withdrawal_document", "withdrawn_by"),
+    optional_column("withdrawal_reason", a_text),
+), significant_headings=(
+    "issued_by", "issuer", "issuing_body", "Nơi ban hành", "Cơ quan ban hành",
+))  # fmt: skip
 WITHDRAWALS = "withdrawals"
 """The kind of the second fact in a row of `reprimands.csv` that has `withdrawn_on`."""
-ADJUSTMENTS = Layout("adjustments.csv", (*_LINE, spare("by", a_code, "adjusted_by", "author")))
+ADJUSTMENTS = Layout(
+    "adjustments.csv", (*_LINE, optional_column("by", a_code, "adjusted_by", "author"))
+)
 COUNCIL = Layout("council_decisions.csv", (*_LINE, Column("file", a_text)))
 RATINGS = Layout("party_ratings.csv", (
     _UNIT,
@@ -164,8 +169,8 @@ RATINGS = Layout("party_ratings.csv", (
     _DAY,
     _DOCUMENT,
     _REASON,
-    spare("status", a_choice("OFFICIAL", "PROVISIONAL")),
-    spare("rated_by", a_text, "issued_by"),
+    optional_column("status", a_choice("OFFICIAL", "PROVISIONAL")),
+    optional_column("rated_by", a_text, "issued_by"),
 ))  # fmt: skip
 AWARDS = Layout("awards.csv", (
     _UNIT,
@@ -173,8 +178,8 @@ AWARDS = Layout("awards.csv", (
     Column("decided_on", a_day, headings=("decision_date", "date", "day",
                                           *day_headings("decided", "awarded", "granted"))),
     _DOCUMENT,
-    spare("status", _OUTCOMES, "outcome"),
-    spare("reason", a_text, "note", "notes", "remarks", "remark"),
+    optional_column("status", _OUTCOMES, "outcome"),
+    optional_column("reason", a_text, "note", "notes", "remarks", "remark"),
 ))  # fmt: skip
 _IN_VIETNAMESE = {
     "unit": ("Đơn vị", "Mã đơn vị", "Tên đơn vị", "Đơn vị bị phê bình"),
@@ -246,7 +251,7 @@ def read_tables(
             full_layout = accepting_names(
                 with_readers(layout, **readers), {"unit": units, "by": units}
             )
-            table = read_flat(
+            table = read_flat_table(
                 replace(full_layout, years=years), files.content(layout.file), answers
             )
             tables.append(replace(table, layout=layout))

@@ -4,7 +4,7 @@ files -> cells and tables -> all errors at once -> a plan of decisions -> one tr
 """
 
 from ledger.importing.season_files.founding import init
-from ledger.importing.season_files.recording import Loaded, season_load
+from ledger.importing.season_files.recording import SeasonLoadResult, season_load
 from ledger.tables.faults import FaultyFiles, FileFault
 
-__all__ = ["FaultyFiles", "FileFault", "Loaded", "init", "season_load"]
+__all__ = ["FaultyFiles", "FileFault", "SeasonLoadResult", "init", "season_load"]

@@ -5,7 +5,7 @@ read is replaced by a placeholder, so that everything else can still be checked.
 remains, so nothing planned with a placeholder is ever recorded. Checks that need the real
 value are skipped, and listed for the user in `unjudged`.
 
-The `by_…` functions word a remedy: how to resolve a difference between file and ledger.
+The `remedy_by_…` functions word a remedy: how to resolve a difference between file and ledger.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -16,13 +16,14 @@ from typing import Any, NamedTuple
 
 from ledger.acts.policy import TABLE
 from ledger.english.faults import in_english
-from ledger.importing.season_files.files import SEASON, SeasonFiles
+from ledger.importing.season_files.files import SeasonFiles
 from ledger.importing.season_files.plan import Plan
+from ledger.importing.season_files.season_toml import SEASON
 from ledger.journal.journal import Decided
 from ledger.journal.regulations import Adoptable
 from ledger.kernel.actors import CITY
 from ledger.kernel.bilingual import both, english_of, extend_message
-from ledger.kernel.events import AnyRecorded, Event, State, named_at, standing
+from ledger.kernel.events import AnyRecorded, Event, State, naming_position, standing
 from ledger.kernel.refusals import Refused
 from ledger.projections.directory import Membership
 from ledger.rulebook.notation import is_rule, notation
@@ -30,10 +31,15 @@ from ledger.rulebook.regulation import Regulation, regulation
 from ledger.tables.faults import FileFault, printable_excerpt, remark_on
 from ledger.tables.file_table import FileRow, FileTable
 
-CODED = {"unit": "đơn vị", "body": "cơ quan", "council": "Hội đồng", "cluster": "cụm, khối"}
+KINDS_SHARING_CODES = {
+    "unit": "đơn vị",
+    "body": "cơ quan",
+    "council": "Hội đồng",
+    "cluster": "cụm, khối",
+}
 """Kinds of streams that share one namespace of codes, because an actor is named only by a code."""
 
-STAND_IN = "CHUA-RO"
+PLACEHOLDER_CODE = "CHUA-RO"
 """Placeholder for a code or a text that could not be read."""
 
 EARLIEST, LATEST = date(2000, 1, 1), date(2100, 12, 31)
@@ -48,7 +54,7 @@ IF_MISTYPED = both("", "If the ledger is wrong, load again with --correct REASON
 _COLUMNS = {"from_day": "from", "to_day": "to", "document": "decision"}
 
 
-class At(NamedTuple):
+class CellRef(NamedTuple):
     """A cell by table, row and column; without a column, the whole row."""
 
     table: FileTable
@@ -72,20 +78,20 @@ class KnownElsewhere:
 
 
 @dataclass(slots=True)
-class Check:
+class LoadCheck:
     """The files, the plan built from them, and the errors found so far."""
 
     files: SeasonFiles
     plan: Plan
     known: KnownElsewhere
     on: date
-    correcting: str | None = None
+    correction_reason: str | None = None
     """The reason for replacing what differs from the ledger; None: it is an error."""
     faults: list[FileFault] = field(default_factory=list)
     unjudged: list[FileFault] = field(default_factory=list)
     remarks: dict[str, None] = field(default_factory=dict)
     """Remarks on how the files were interpreted. The dict serves as an ordered set."""
-    in_place: list[tuple[dict[str, str], dict[str, Any]]] = field(default_factory=list)
+    in_place_corrections: list[tuple[dict[str, str], dict[str, Any]]] = field(default_factory=list)
     """Corrections of self-scores that were reviewed since: the path and body of each act."""
 
     # The season according to the files
@@ -93,7 +99,7 @@ class Check:
     @property
     def season(self) -> str:
         """Return the season's id, or its placeholder."""
-        return str(self.files.season["id"] or STAND_IN)
+        return str(self.files.season["id"] or PLACEHOLDER_CODE)
 
     @property
     def days_known(self) -> bool:
@@ -125,7 +131,7 @@ class Check:
         return self.adopted_regulation or regulation()
 
     @property
-    def sums(self) -> Regulation | None:
+    def regulation_for_sums(self) -> Regulation | None:
         """Return the regulation that sets the criteria's required sums; None if it is unknown."""
         return None if "bonus_inside" in self.files.season.broken else self.adopted_regulation
 
@@ -135,7 +141,7 @@ class Check:
         """Return a stream's current state, without what is planned."""
         return kind.folded(stream, self.plan.histories.get(stream, ()))
 
-    def recorded(
+    def last_event(
         self,
         stream: str,
         *kinds: type[Event],
@@ -147,32 +153,34 @@ class Check:
             (r for r in reversed(history) if isinstance(r.facts, kinds) and fits(r.facts)), None
         )
 
-    def naming(self, stream: str, name: str) -> AnyRecorded | None:
+    def naming_event(self, stream: str, name: str) -> AnyRecorded | None:
         """Return the valid event that gave a name, as it is spelt now."""
         history = self.plan.histories.get(stream, ())
-        position = named_at(history, name)
+        position = naming_position(history, name)
         return next((r for r in history if r.position == position), None)
 
     # Errors, and checks that had to be skipped
 
-    def faulty(self, *tables: FileTable) -> bool:
+    def has_faults(self, *tables: FileTable) -> bool:
         """Return whether some tables have errors; checks that depend on them are skipped."""
         files = {table.file for table in tables}
         return any(fault.file in files for fault in (*self.files.faults, *self.faults))
 
-    def fault(self, cell: At, says: str, accepts: str | None = None) -> None:
+    def fault(self, cell: CellRef, says: str, accepts: str | None = None) -> None:
         """Add an error, with the content of the cell."""
         content = cell.row[cell.column]
-        text = None if content is None else notation(content) if is_rule(content) else str(content)
+        text = None
+        if content is not None:
+            text = notation(content) if is_rule(content) else str(content)
         self.faults.append(cell.table.fault(cell.row, cell.column, says, text, accepts))
 
-    def differs(
-        self, cell: At, ledger_value: object, recorded: AnyRecorded | None, remedy: str
+    def add_mismatch(
+        self, cell: CellRef, ledger_value: object, recorded: AnyRecorded | None, remedy: str
     ) -> None:
         """Add an error for a cell that differs from the ledger, with the way to correct that."""
         self.fault(cell, mismatch_message(ledger_value, recorded, remedy))
 
-    def season_differs(
+    def add_season_mismatch(
         self, key: str, ledger_value: object, recorded: AnyRecorded | None, remedy: str
     ) -> None:
         """Add an error for an entry of `season.toml` that differs from the ledger."""
@@ -182,10 +190,10 @@ class Check:
         """Record how something in a file was understood."""
         self.remarks[remark_on(file, says)] = None
 
-    def code_is_free(self, cell: At, kind: str) -> None:
-        """Add an error if the cell's code belongs to a stream of another kind in `CODED`."""
+    def require_free_code(self, cell: CellRef, kind: str) -> None:
+        """Add an error if another kind of stream in `KINDS_SHARING_CODES` has the cell's code."""
         code = cell.row[cell.column]
-        for other, viet in CODED.items():
+        for other, viet in KINDS_SHARING_CODES.items():
             if other != kind and self.plan.histories.get(f"{other}/{code}"):
                 self.fault(
                     cell,
@@ -212,7 +220,7 @@ class Check:
 
     def put[S: State](
         self,
-        cell: At,
+        cell: CellRef,
         kind: type[S],
         stream: str,
         decision: Callable[[S], Decided],
@@ -220,7 +228,7 @@ class Check:
         on: date,
         behalf: str | None = None,
     ) -> bool:
-        """Plan the events of a decision, or add its refusal as an error in the matching column."""
+        """Plan a decision's event and return True; if refused, add an error and return False."""
         try:
             self.plan.put(kind, stream, decision, on=on, behalf=behalf)
         except Refused as refused:
@@ -228,7 +236,7 @@ class Check:
             is_column = any(column.name == name for column in cell.table.layout.columns)
             self.fault(
                 cell._replace(column=name) if is_column else cell,
-                with_clause(refused, self.regulation),
+                refusal_with_clause(refused, self.regulation),
             )
             return False
         return True
@@ -237,13 +245,9 @@ class Check:
 def mismatch_message(ledger_value: object, recorded: AnyRecorded | None, remedy: str) -> str:
     """Return the message that the ledger holds something other than the files."""
     source = f"sự kiện số {recorded.position}" if recorded else "sổ cái"
-    held_text = (
-        ""
-        if ledger_value is None
-        else str(ledger_value).lower()
-        if isinstance(ledger_value, bool)
-        else str(ledger_value)
-    )
+    held_text = "" if ledger_value is None else str(ledger_value)
+    if isinstance(ledger_value, bool):
+        held_text = held_text.lower()
     event = f" (event {recorded.position})" if recorded else ""
     english = f"This differs from the ledger, which has «{printable_excerpt(held_text)}»{event}."
     return extend_message(
@@ -252,10 +256,10 @@ def mismatch_message(ledger_value: object, recorded: AnyRecorded | None, remedy:
     )
 
 
-def by_act(name: str, suffix: str = "") -> str:
+def remedy_by_command(name: str, suffix: str = "") -> str:
     """Return the advice to use a given command to change what the ledger holds.
 
-    >>> by_act("unit.rename")
+    >>> remedy_by_command("unit.rename")
     'muốn đổi thì làm việc «Đổi tên đơn vị» (unit.rename)'
     """
     return both(
@@ -264,7 +268,7 @@ def by_act(name: str, suffix: str = "") -> str:
     )
 
 
-def by_declaring(recorded: AnyRecorded | None) -> str:
+def remedy_by_voiding(recorded: AnyRecorded | None) -> str:
     """Return how to correct an event that was never true: declare the error, then load again."""
     act = "event.declare-error"
     of_event = f" đối với sự kiện số {recorded.position}" if recorded else ""
@@ -274,7 +278,7 @@ def by_declaring(recorded: AnyRecorded | None) -> str:
     )
 
 
-def by_correcting(recorded: AnyRecorded | None) -> str:
+def remedy_by_respelling(recorded: AnyRecorded | None) -> str:
     """Return how to correct a name that an event misspelt."""
     act = "event.correct-name"
     of_event = f" đối với sự kiện số {recorded.position}" if recorded else ""
@@ -284,29 +288,30 @@ def by_correcting(recorded: AnyRecorded | None) -> str:
     )
 
 
-def by_renaming(recorded: AnyRecorded | None, name: str) -> str:
+def remedy_by_renaming(recorded: AnyRecorded | None, name: str) -> str:
     """Return how to correct a name: one that was wrong from the start, or one that has changed."""
     return both(
-        f"{by_correcting(recorded)}; nếu đổi tên từ một ngày sau đó thì làm việc "
+        f"{remedy_by_respelling(recorded)}; nếu đổi tên từ một ngày sau đó thì làm việc "
         f"«{TABLE[name].says}» ({name}), có văn bản",
-        f"{english_of(by_correcting(recorded))} If the name has changed, use «thidua act {name}».",
+        f"{english_of(remedy_by_respelling(recorded))} If the name has changed, "
+        f"use «thidua act {name}».",
     )
 
 
-def with_clause(refusal: Refused, rules: Regulation | None = None) -> str:
+def refusal_with_clause(refusal: Refused, rules: Regulation | None = None) -> str:
     """Return a refusal's message with its clause, if the regulation has one."""
     rules = rules or regulation()
     faults = (fault._replace(under=rules.cite(fault.under)) for fault in refusal.errors)
     english = " ".join(in_english(fault) for fault in faults)
-    return both(refusal.says + in_brackets(refusal.under, rules), english)
+    return both(refusal.says + bracketed_clause(refusal.under, rules), english)
 
 
-def in_brackets(clause: str | None, rules: Regulation) -> str:
+def bracketed_clause(clause: str | None, rules: Regulation) -> str:
     """Return a bracketed citation of a clause, to end a message; "" if the regulation lacks it."""
     local_clause = rules.cite(clause)
     if local_clause is None:
         return ""
-    citation = f"điều khoản {local_clause}" if rules.is_shipped else rules.cited(local_clause)
+    citation = f"điều khoản {local_clause}" if rules.is_shipped else rules.citation(local_clause)
     return both(f" ({citation})", f"(clause {local_clause})")
 
 

@@ -1,52 +1,59 @@
 """Validate the tables of criteria (tiêu chí) in a season's files, and plan to issue them.
 
+`LoadCheck` collects an import's errors and its plan of what to record; `Group` is (cluster, group).
 Each group of a cluster's units has one table. It must be a tree whose maxima add up to the
 scale (clause B.I); its leaves are the criteria that are scored. A table with wrong sums is
-still used to check the self-scores. Issuing is in `ledger.importing.season_files.issues`.
+still used to check the self-scores. Issuing is in `ledger.importing.season_files.criteria_issuing`.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.aggregates.criteria.criteria import cannot_reward
-from ledger.importing.season_files.check import At, Check, example_codes, in_brackets
+from ledger.aggregates.criteria.criteria import rewards_error
+from ledger.importing.season_files.check import CellRef, LoadCheck, bracketed_clause, example_codes
+from ledger.importing.season_files.criteria_issuing import bonus_inside, plan_criteria_issue
 from ledger.importing.season_files.files import SCORERS
-from ledger.importing.season_files.groups import Group, check_groups, group_of, stream_of, tables_of
-from ledger.importing.season_files.issues import bonus_inside, issue
-from ledger.importing.season_files.members import cluster_stands
-from ledger.importing.season_files.rules import of_type
+from ledger.importing.season_files.groups import (
+    Group,
+    check_groups,
+    criteria_stream_of,
+    criteria_tables_of,
+    group_of,
+)
+from ledger.importing.season_files.members import cluster_exists_or_planned
+from ledger.importing.season_files.scoring_rules import rule_with_row_type
 from ledger.kernel.bilingual import both, extend_message
 from ledger.rulebook.formulas import SCALE, rule_problems
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.scale import CriterionRow, scale_problems
 from ledger.tables.file_table import FileRow
-from ledger.tables.scores.issued import dropped_zero
+from ledger.tables.scores.reference_data import dropped_zero_hint
 
 NOTHING = Decimal("0.00")
 
 
-class Tabled(NamedTuple):
+class GroupCriteria(NamedTuple):
     """A group's table as far as it is known, and its stream.
 
     `leaves` are its scored criteria, None for one whose row has an error. `version` is the version
-    in the ledger now or after recording the plan, None if there will be none. `whole` tells whether
-    every row could be read.
+    in the ledger now or after recording the plan, None if there will be none. `is_fully_read` tells
+    whether every row could be read.
     """
 
     stream: str
     leaves: Mapping[str, Leaf | None]
     version: int | None
-    whole: bool
+    is_fully_read: bool
 
 
-def check_criteria(check: Check) -> dict[Group, Tabled]:
+def check_criteria(check: LoadCheck) -> dict[Group, GroupCriteria]:
     """Plan to issue the tables that the ledger lacks; return every group's table."""
-    tables = tables_of(check)
+    tables = criteria_tables_of(check)
     check_groups(check, tables)
     by_group = {}
-    for group, rows in tables.of_group.items():
-        is_complete = all(row.sound for row in rows) and tables.sure(group[0])
+    for group, rows in tables.rows_by_group.items():
+        is_complete = all(row.is_readable for row in rows) and tables.has_known_groups(group[0])
         sound = _rows_sound(check, rows)
         if not is_complete:
             says = f"tiêu chí của {group[0]}, nhóm {group[1]} có cộng đúng thang điểm hay không"
@@ -54,34 +61,38 @@ def check_criteria(check: Check) -> dict[Group, Tabled]:
             check.note_unchecked(check.files.criteria.file, says)
         elif not _adds_up(check, rows):
             sound = False
-        can_issue = sound and is_complete and cluster_stands(check, group[0])
-        version = issue(check, tables, group) if can_issue else None
-        by_group[group] = Tabled(stream_of(check, group), _leaves(rows), version, is_complete)
-    for group, state in tables.held.items():
+        can_issue = sound and is_complete and cluster_exists_or_planned(check, group[0])
+        version = plan_criteria_issue(check, tables, group) if can_issue else None
+        by_group[group] = GroupCriteria(
+            criteria_stream_of(check, group), _leaves(rows), version, is_complete
+        )
+    for group, state in tables.in_ledger.items():
         if group not in by_group:
-            by_group[group] = Tabled(state.stream, {}, issue(check, tables, group), whole=True)
+            by_group[group] = GroupCriteria(
+                state.stream, {}, plan_criteria_issue(check, tables, group), is_fully_read=True
+            )
     return by_group
 
 
 # Figures
 
 
-def _rows_sound(check: Check, rows: Sequence[FileRow]) -> bool:
+def _rows_sound(check: LoadCheck, rows: Sequence[FileRow]) -> bool:
     """Return whether every row has a valid scorer, reward and rule; add an error for each fault."""
     before = len(check.faults)
     table = check.files.criteria
     units = () if check.regulation.is_shipped else check.files.units.rows_by("unit")
     for row in rows:
-        readable = row.reads("type", "scored_by")
+        readable = row.could_read("type", "scored_by")
         if readable and row["type"] is not None and row["scored_by"] is None:
             check.fault(
-                At(table, row, "scored_by"),
+                CellRef(table, row, "scored_by"),
                 both("chưa ghi người chấm", "A scored criterion must name its scorer."),
                 _scorers(check),
             )
         if readable and row["type"] is None and row["scored_by"] is not None:
             check.fault(
-                At(table, row, "scored_by"),
+                CellRef(table, row, "scored_by"),
                 both(
                     "không ghi cho mục không có loại", "Leave this empty in a row without a type."
                 ),
@@ -91,18 +102,18 @@ def _rows_sound(check: Check, rows: Sequence[FileRow]) -> bool:
                 "không phải là cơ quan có trong sổ cái",
                 "This is neither a scoring role nor a known body.",
             )
-            check.fault(At(table, row, "scored_by"), says, _scorers(check))
-        if readable and row["rewards"] and (says := cannot_reward(row["type"])):
-            check.fault(At(table, row, "rewards"), says)
-        for says in _rule_problems(row, in_brackets(SCALE, check.regulation)):
-            check.fault(At(table, row, "rule"), says)
+            check.fault(CellRef(table, row, "scored_by"), says, _scorers(check))
+        if readable and row["rewards"] and (says := rewards_error(row["type"])):
+            check.fault(CellRef(table, row, "rewards"), says)
+        for says in _rule_problems(row, bracketed_clause(SCALE, check.regulation)):
+            check.fault(CellRef(table, row, "rule"), says)
     return len(check.faults) == before
 
 
 def _rule_problems(row: FileRow, clause: str = "") -> Iterator[str]:
     """Yield why a row cannot have its rule, as far as its cells can be read (B.I)."""
-    rule = of_type(row["rule"], row["type"])
-    if rule is None or not row.reads("code", "type", "max"):
+    rule = rule_with_row_type(row["rule"], row["type"])
+    if rule is None or not row.could_read("code", "type", "max"):
         return
     if row["type"] is None:
         yield both("không ghi cho mục không có loại", "Leave this empty in a row without a type.")
@@ -112,7 +123,7 @@ def _rule_problems(row: FileRow, clause: str = "") -> Iterator[str]:
             yield extend_message(says, after=clause)
 
 
-def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
+def _adds_up(check: LoadCheck, rows: Sequence[FileRow]) -> bool:
     """Check that a table is a tree with correct sums; add an error if not (B.I)."""
     before = len(check.faults)
     table = check.files.criteria
@@ -121,24 +132,28 @@ def _adds_up(check: Check, rows: Sequence[FileRow]) -> bool:
         for row in rows
     ]
     last = {row["code"]: row for row in rows}
-    for problem in scale_problems(tree, check.sums, bonus_inside=bonus_inside(check)):
+    for problem in scale_problems(
+        tree, check.regulation_for_sums, bonus_inside=bonus_inside(check)
+    ):
         row = last[problem.code] if problem.code else rows[0]
-        says = extend_message(problem.says, after=in_brackets(problem.clause, check.regulation))
+        says = extend_message(
+            problem.says, after=bracketed_clause(problem.clause, check.regulation)
+        )
         if problem.code is None:
             cluster, group = group_of(row)
             prefix = f"Cluster {cluster}" + (f", group {group}:" if row["group"] else ":")
             says = extend_message(
                 says, before=both("", prefix), after=f": tiêu chí của {cluster}, nhóm {group}"
             )
-            check.fault(At(table, row), says)
+            check.fault(CellRef(table, row), says)
         else:
             if problem.kind == "duplicate":
-                says = extend_message(says, after=dropped_zero(problem.code))
-            check.fault(At(table, row, problem.field), says)
+                says = extend_message(says, after=dropped_zero_hint(problem.code))
+            check.fault(CellRef(table, row, problem.field), says)
     return len(check.faults) == before
 
 
-def _scorers(check: Check) -> str:
+def _scorers(check: LoadCheck) -> str:
     return example_codes({*SCORERS, *check.known.bodies})
 
 
@@ -151,12 +166,12 @@ def _leaves(rows: Sequence[FileRow]) -> dict[str, Leaf | None]:
         if code is None or (code in parents and row["type"] is None):
             continue
         is_readable = (
-            row.reads("type", "max", "parent", "rule") and row["type"] and code not in parents
+            row.could_read("type", "max", "parent", "rule") and row["type"] and code not in parents
         )
         is_leaf = (
             is_readable and maximum is not None and maximum > 0 and not any(_rule_problems(row))
         )
-        rule = of_type(row["rule"], row["type"])
+        rule = rule_with_row_type(row["rule"], row["type"])
         scorer = row["scored_by"] or "SELF"
         leaves[code] = Leaf(row["type"], maximum, scorer, rule=rule) if is_leaf else None
     return leaves

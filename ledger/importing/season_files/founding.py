@@ -12,7 +12,7 @@ from functools import partial
 from typing import Any
 
 from ledger.acts.act import Desk
-from ledger.acts.organising.new_codes import NewCodes
+from ledger.acts.organising.new_codes import CodeGenerator
 from ledger.acts.organising.persons import ROLES
 from ledger.acts.policy import LEDGER_INIT, Scope
 from ledger.aggregates.body import Body, BodyKind
@@ -29,9 +29,9 @@ from ledger.kernel.events import Event
 from ledger.kernel.refusals import Faults, NotAllowed, Refused
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-from ledger.text.damage import damage_typed
+from ledger.text.damage import typed_text_damage
 
-ALREADY = both(
+ALREADY_FOUNDED = both(
     "sổ cái đã có dữ liệu nên không lập lại được; vai trò tiếp theo do quản trị cấp bằng lệnh "
     "thidua role grant",
     "The ledger is already founded. Its administrator gives further roles with «thidua role "
@@ -67,7 +67,8 @@ def init(  # noqa: PLR0913 — the options of its command
     language is recognised.
 
     Raises NotAllowed if this is not the owner's connection, and Refused if the ledger is not
-    empty or `kept_from` is after today. Nothing is recorded then.
+    empty or `kept_from` is after today. Nothing is recorded then. An identical repeat returns
+    the first receipt instead.
     """
     council_name = _COUNCIL_NAME if council_name is None else council_name
     body_name = _BODY_NAME if body_name is None else body_name
@@ -79,7 +80,7 @@ def init(  # noqa: PLR0913 — the options of its command
                 "Founding needs the connection of the database's owner (DATABASE_URL).",
             )
         )
-    if says := damage_typed("\n".join([council_name, body_name, *bodies.values()])):
+    if says := typed_text_damage("\n".join([council_name, body_name, *bodies.values()])):
         raise Refused(f"tên {says}")
     on = from_day or ledger.today()
     actor = Actor(person=person, body=body, role=Role.ADMIN)
@@ -98,13 +99,13 @@ def init(  # noqa: PLR0913 — the options of its command
     )
     mandate = Mandate(by=actor, on=on, command=LEDGER_INIT.act)
     try:
-        earlier_receipt = ledger.journal.first_answer(mandate, content)
+        earlier_receipt = ledger.journal.original_receipt(mandate, content)
     except Refused as other:  # the same person founded it, and said something else then
-        raise Refused(ALREADY) from other
+        raise Refused(ALREADY_FOUNDED) from other
     if earlier_receipt:
         return earlier_receipt
     if ledger.journal.head()[0]:
-        raise Refused(ALREADY)
+        raise Refused(ALREADY_FOUNDED)
     plan = founding_plan(
         actor, council, as_recorded(council_name), as_recorded(body_name), level, on
     )
@@ -112,7 +113,7 @@ def init(  # noqa: PLR0913 — the options of its command
         keeping = partial(Council.keep_ledger_from, kept_from=kept_from, first_day=ledger.today())
         plan.put(Council, Council.stream_id(council), keeping, on=on)
     plan_office(plan, ledger, actor, council, bodies, on, is_clerk=is_clerk)
-    return ledger.journal.record(first_acts(plan), under=mandate, content=content)
+    return ledger.journal.record(founding_acts(plan), under=mandate, content=content)
 
 
 def founding_plan(
@@ -162,16 +163,16 @@ def plan_office(
     if is_clerk:
         role = partial(RoleBinding.grant, body=actor.body, role=Role.STANDING_BODY, from_day=on)
         plan.put(RoleBinding, RoleBinding.stream_id(actor.person), role, on=on)
-    codes = NewCodes(ledger, (council, actor.body))
+    codes = CodeGenerator(ledger, (council, actor.body))
     for kind, name in bodies.items():
-        stream = Body.stream_id(codes.of(name))
+        stream = Body.stream_id(codes.code_for(name))
         register = partial(Body.register, name=as_recorded(name), kind=BodyKind(kind), from_day=on)
         plan.put(Body, stream, register, on=on)
         if kind != BodyKind.CITY:
             plan.put(Body, stream, partial(Body.bind, council=council, from_day=on), on=on)
 
 
-def first_acts(plan: Plan) -> list[Act[Any]]:
+def founding_acts(plan: Plan) -> list[Act[Any]]:
     """Return a founding plan's acts, one per stream. Only an empty ledger accepts them."""
     streams = [entry.stream for entry in plan.planned]
     by_stream = sorted(plan.planned, key=lambda entry: streams.index(entry.stream))
@@ -197,7 +198,7 @@ def appoint_administrator(
     body_state = ledger.state(Body, body)
     faults = Faults()
     faults.check(body_state.kind is not None, f"không có cơ quan {body}", field="body")
-    faults.basis(reason.strip(), "phải nêu lý do", field="reason")
+    faults.require_justification(reason.strip(), "phải nêu lý do", field="reason")
     faults.refuse()
     appointment = AdministratorAppointed(body=body, reason=reason, document=document)
     mandate = Mandate(by=Actor(person=person, body=body, role=Role.ADMIN), on=today)
@@ -218,7 +219,7 @@ def _requiring_empty_ledger(act: Act[Any]) -> Callable[[Any], Sequence[Decided]]
     # The journal calls this with the position that the event will get: 1 in an empty ledger.
     def first_event(position: int) -> Event:
         if position != 1 or not isinstance(first, Event):
-            raise Refused(ALREADY)
+            raise Refused(ALREADY_FOUNDED)
         return first
 
     return lambda _: (first_event, *others)

@@ -3,9 +3,9 @@
 from dataclasses import dataclass, field
 
 from ledger.aggregates.criteria import CriteriaSet
-from ledger.importing.season_files.check import At, Check, example_codes
+from ledger.importing.season_files.check import CellRef, LoadCheck, example_codes
 from ledger.importing.season_files.files import WHOLE_CLUSTER
-from ledger.importing.season_files.members import in_file
+from ledger.importing.season_files.members import check_code_listed
 from ledger.kernel.bilingual import both
 from ledger.tables.file_table import FileRow
 
@@ -14,21 +14,23 @@ Group = tuple[str, str]
 
 
 @dataclass(slots=True)
-class Tables:
+class CriteriaTables:
     """The rows of criteria.csv by group, and the tables in the ledger."""
 
-    of_group: dict[Group, list[FileRow]] = field(default_factory=dict)
-    held: dict[Group, CriteriaSet] = field(default_factory=dict)
-    doubtful: set[str | None] = field(default_factory=set)
+    rows_by_group: dict[Group, list[FileRow]] = field(default_factory=dict)
+    in_ledger: dict[Group, CriteriaSet] = field(default_factory=dict)
+    doubtful_clusters: set[str | None] = field(default_factory=set)
     """Clusters with a row whose group is unreadable; None if a row's cluster is unreadable."""
 
     def groups(self, cluster: str) -> set[str]:
         """Return the groups of a cluster."""
-        return {group for owner, group in (*self.of_group, *self.held) if owner == cluster}
+        return {
+            group for owner, group in (*self.rows_by_group, *self.in_ledger) if owner == cluster
+        }
 
-    def sure(self, cluster: str) -> bool:
+    def has_known_groups(self, cluster: str) -> bool:
         """Return whether every row that may belong to a cluster names its group."""
-        return self.doubtful.isdisjoint({None, cluster})
+        return self.doubtful_clusters.isdisjoint({None, cluster})
 
 
 def group_of(row: FileRow) -> Group:
@@ -36,39 +38,43 @@ def group_of(row: FileRow) -> Group:
     return row["cluster"], row["group"] or WHOLE_CLUSTER
 
 
-def stream_of(check: Check, group: Group) -> str:
+def criteria_stream_of(check: LoadCheck, group: Group) -> str:
     """Return the stream of a group's table."""
     return CriteriaSet.stream_id(check.season, group[0], group[1])
 
 
-def tables_of(check: Check) -> Tables:
+def criteria_tables_of(check: LoadCheck) -> CriteriaTables:
     """Return the rows of criteria.csv by group, and the tables in the ledger."""
     table, clusters = check.files.criteria, check.files.clusters
     codes = clusters.rows_by("cluster").keys()
-    tables = Tables()
+    tables = CriteriaTables()
     if not table.readable:
-        tables.doubtful.add(None)
+        tables.doubtful_clusters.add(None)
     for row in table.rows:
-        in_file(check, At(table, row, "cluster"), clusters, codes)
-        if row["cluster"] is None or not row.reads("group"):
-            tables.doubtful.add(row["cluster"])
+        check_code_listed(check, CellRef(table, row, "cluster"), clusters, codes)
+        if row["cluster"] is None or not row.could_read("group"):
+            tables.doubtful_clusters.add(row["cluster"])
         else:
-            tables.of_group.setdefault(group_of(row), []).append(row)
+            tables.rows_by_group.setdefault(group_of(row), []).append(row)
     for stream in check.plan.histories:
         kind, *path = stream.split("/")
         if kind == "criteria" and path[1] in codes:
             criteria_set = check.stored_state(CriteriaSet, stream)
-            if criteria_set.latest:
-                tables.held[path[1], path[2]] = criteria_set
+            if criteria_set.latest_version:
+                tables.in_ledger[path[1], path[2]] = criteria_set
     return tables
 
 
-def check_groups(check: Check, tables: Tables) -> None:
+def check_groups(check: LoadCheck, tables: CriteriaTables) -> None:
     """Add errors for units in an unknown group, or in none if the cluster has several."""
     units = check.files.units
     _one_group_each(check)
     for row in units.rows:
-        if row["cluster"] is None or not row.reads("group") or not tables.sure(row["cluster"]):
+        if (
+            row["cluster"] is None
+            or not row.could_read("group")
+            or not tables.has_known_groups(row["cluster"])
+        ):
             continue
         groups = tables.groups(row["cluster"])
         if not groups or group_of(row)[1] in groups:
@@ -80,19 +86,19 @@ def check_groups(check: Check, tables: Tables) -> None:
             )
         else:
             says = both("chưa có tiêu chí cho nhóm này", "There are no criteria for this group.")
-        check.fault(At(units, row, "group"), says, example_codes(groups))
+        check.fault(CellRef(units, row, "group"), says, example_codes(groups))
 
 
-def _one_group_each(check: Check) -> None:
+def _one_group_each(check: LoadCheck) -> None:
     """Add errors for units in two groups of one cluster: each unit has one table there."""
     units = check.files.units
     first_rows: dict[tuple[str, str], FileRow] = {}
     for row in units.rows:
-        if row["unit"] is None or row["cluster"] is None or not row.reads("group"):
+        if row["unit"] is None or row["cluster"] is None or not row.could_read("group"):
             continue
         first = first_rows.setdefault((row["unit"], row["cluster"]), row)
         if group_of(row) != group_of(first):
             says = f"khác với dòng {first.line}: «{first['group'] or ''}»"
             rule = "trong một cụm, khối mỗi đơn vị thuộc một nhóm"
             english = f"Row {first.line} puts this unit in another group of the same cluster."
-            check.fault(At(units, row, "group"), both(f"{says}; {rule}", english))
+            check.fault(CellRef(units, row, "group"), both(f"{says}; {rule}", english))

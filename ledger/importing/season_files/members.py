@@ -1,8 +1,14 @@
-"""Check and plan a season's clusters, units and memberships (thành phần của năm thi đua).
+"""Check an import's clusters.csv and units.csv, and plan the events that they call for.
+
+A unit is an organisation that is scored, a cluster is a group of units that compete, and a season
+is the year being imported, whose first and last day are `check.days`. Nothing is recorded here:
+`check.put` adds a decision's events to the plan, or its refusal to the errors ("faults").
+`PLACEHOLDER_CODE` stands in for an unreadable cell, so that checking can go on. `standing` returns
+a stream's valid events, and `both` pairs a Vietnamese message with its English one.
 
 What the ledger holds already, with the same values, is skipped, so a directory can be loaded again
-after it has grown. Different values are errors: renaming, moving or ending something is an act of
-its own, with a document.
+after it has grown. Different values are errors: renaming, moving or ending something is a command
+of its own, with a document.
 """
 
 from collections.abc import Sequence
@@ -11,44 +17,44 @@ from datetime import date
 from functools import partial
 from typing import NamedTuple
 
-from ledger.acts.organising.clusters import admission
+from ledger.acts.organising.clusters import admission_event
 from ledger.aggregates.cluster import (
     Cluster,
     ClusterEstablished,
     MemberAdmitted,
     MemberLeft,
 )
-from ledger.aggregates.paper import same_paper
+from ledger.aggregates.document_register import is_same_document
 from ledger.aggregates.unit import Unit, UnitDissolved, UnitKind, UnitRegistered
 from ledger.importing.season_files.check import (
-    CODED,
-    STAND_IN,
-    At,
-    Check,
-    by_act,
-    by_declaring,
-    by_renaming,
+    KINDS_SHARING_CODES,
+    PLACEHOLDER_CODE,
+    CellRef,
+    LoadCheck,
+    bracketed_clause,
     example_codes,
-    in_brackets,
+    remedy_by_command,
+    remedy_by_renaming,
+    remedy_by_voiding,
 )
 from ledger.kernel.bilingual import both, extend_message, join_messages
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import ONE_DAY, DocumentRef, viet_day
-from ledger.rulebook.binding import Binding, Names
-from ledger.tables.candidates import NO, YES, choose
+from ledger.rulebook.binding import Binding, NameHistory
+from ledger.tables.choice_questions import NO, YES, choose
 from ledger.tables.file_table import FileRow, FileTable
-from ledger.tables.headings import plain
+from ledger.tables.headings import normalised_text
 from ledger.tables.scores.printed_sums import LOOK_AGAIN
 from ledger.tables.table import TableReading
 from ledger.text.names import Namesakes, spelling
 
-ELSEWHERE = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"
+ONE_CLUSTER_AT_A_TIME = "một đơn vị chỉ thuộc một cụm, khối tại một thời điểm"
 _MEMBERS = clause_about("cluster.members")
 
 
-def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
+def _ask_about_namesakes(check: LoadCheck, table: FileTable, kind: str) -> None:
     """Warn of each new unit or cluster whose name resembles one in the ledger or an earlier row.
 
     A preview page asks instead, unless the names differ only in diacritics: given separate
@@ -60,13 +66,14 @@ def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
         name = row["name"]
         if not code or not name or standing(check.plan.histories.get(f"{kind}/{code}", ())):
             continue
-        if similar := namesakes.of(name):
+        if similar := namesakes.similar_to(name):
             fault = table.fault(row, "name", "có thể là một tên đã có, viết cách khác", name)
             candidates = {other: f"là «{title}» (mã {other})" for other, title in similar.items()}
-            candidates[NO] = f"không, là {CODED[kind]} khác"
+            candidates[NO] = f"không, là {KINDS_SHARING_CODES[kind]} khác"
             answer = choose(asking, fault, f"«{name}» (mã {code}) có ghi trùng không?", candidates)
-            is_settled = all(
-                plain(title) == plain(name) and spelling(title) != spelling(name)
+            differs_only_in_diacritics = all(
+                normalised_text(title) == normalised_text(name)
+                and spelling(title) != spelling(name)
                 for title in similar.values()
             )
             if answer in similar:
@@ -74,8 +81,8 @@ def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
                     f"ghi trùng với «{similar[answer]}»; hãy dùng mã {answer} và tên đó "
                     "trong các tệp"
                 )
-                check.fault(At(table, row, kind), says)
-            elif not answer and asking.answers.preview and not is_settled:
+                check.fault(CellRef(table, row, kind), says)
+            elif not answer and asking.answers.preview and not differs_only_in_diacritics:
                 check.faults.append(asking.faults[-1])
             elif not answer:
                 others = ", ".join(f"«{title}» (mã {other})" for other, title in similar.items())
@@ -91,7 +98,7 @@ def _ask_about_namesakes(check: Check, table: FileTable, kind: str) -> None:
         check.remark(table.file, says)
 
 
-def _ask_about_lost_zeros(check: Check, table: FileTable, kind: str) -> None:
+def _ask_about_lost_zeros(check: LoadCheck, table: FileTable, kind: str) -> None:
     """Ask about each new code that differs from another only in its leading zeros."""
     asking = TableReading(table.layout, table.file, check.files.answers)
     by_number = {code.lstrip("0"): code for code in check.known.names.get(kind, {})}
@@ -106,9 +113,12 @@ def _ask_about_lost_zeros(check: Check, table: FileTable, kind: str) -> None:
             f"This differs from the code {other} only in leading zeros, which spreadsheets drop.",
         )
         fault = table.fault(row, kind, says, code)
-        is_apart = {YES: both(f"là {CODED[kind]} khác", f"it is another {kind}")}
+        is_apart = {YES: both(f"là {KINDS_SHARING_CODES[kind]} khác", f"it is another {kind}")}
         choose(
-            asking, fault, f"Mã {code} có phải là {CODED[kind]} khác với {other} không?", is_apart
+            asking,
+            fault,
+            f"Mã {code} có phải là {KINDS_SHARING_CODES[kind]} khác với {other} không?",
+            is_apart,
         )
     check.faults.extend(asking.faults)
 
@@ -116,7 +126,7 @@ def _ask_about_lost_zeros(check: Check, table: FileTable, kind: str) -> None:
 # Clusters
 
 
-def check_clusters(check: Check) -> None:
+def check_clusters(check: LoadCheck) -> None:
     """Plan to establish the clusters that the ledger lacks (A.I.1)."""
     table = check.files.clusters
     rows: dict[str, FileRow] = {}
@@ -126,17 +136,17 @@ def check_clusters(check: Check) -> None:
             continue
         if code in rows:
             check.fault(
-                At(table, row, "cluster"),
+                CellRef(table, row, "cluster"),
                 both(
                     f"đã ghi ở dòng {rows[code].line}", f"This is already in row {rows[code].line}."
                 ),
             )
             continue
         rows[code] = row
-        check.code_is_free(At(table, row, "cluster"), "cluster")
+        check.require_free_code(CellRef(table, row, "cluster"), "cluster")
         if (issued_on := row["criteria_on"]) and not check.days[0] <= issued_on <= check.days[1]:
             check.fault(
-                At(table, row, "criteria_on"),
+                CellRef(table, row, "criteria_on"),
                 both("nằm ngoài năm thi đua", "This is outside the season."),
             )
         if check.stored_state(Cluster, Cluster.stream_id(code)).from_day is None:
@@ -144,43 +154,43 @@ def check_clusters(check: Check) -> None:
         else:
             _check_same_cluster(check, row)
     if not table.knows_all("cluster"):
-        _stand_in(check, rows)
+        _plan_placeholder_clusters(check, rows)
     _ask_about_lost_zeros(check, table, "cluster")
     _ask_about_namesakes(check, table, "cluster")
 
 
-def _first_day(check: Check, row: FileRow) -> date:
-    """Return a cluster's first day: as given, or else that of its first member."""
+def _first_day(check: LoadCheck, row: FileRow) -> date:
+    """Return a cluster's first day: as given, else its first member's, else the season's."""
     units = check.files.units.rows_by("cluster").get(row["cluster"], ())
     first: date = row["from"] or min((u["from"] for u in units if u["from"]), default=check.days[0])
     return first
 
 
-def _establish(check: Check, row: FileRow) -> None:
+def _establish(check: LoadCheck, row: FileRow) -> None:
     code = row["cluster"]
     from_day = _first_day(check, row)
     check.put(
-        At(check.files.clusters, row, "cluster"),
+        CellRef(check.files.clusters, row, "cluster"),
         Cluster,
         Cluster.stream_id(code),
         lambda cluster: cluster.establish(
-            row["name"] or STAND_IN,
+            row["name"] or PLACEHOLDER_CODE,
             kind=row["kind"] or "CUM",
-            council=check.council or STAND_IN,
+            council=check.council or PLACEHOLDER_CODE,
             from_day=from_day,
-            document=DocumentRef(printed=row["decision"] or STAND_IN),
+            document=DocumentRef(printed=row["decision"] or PLACEHOLDER_CODE),
         ),
         on=from_day,
         behalf=_founder(check),
     )
 
 
-def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
+def _plan_placeholder_clusters(check: LoadCheck, rows: dict[str, FileRow]) -> None:
     """Assume that clusters named by units exist if clusters.csv cannot be read fully."""
     units = check.files.units
     for row in units.rows:
         code = row["cluster"]
-        if code is None or code in rows or cluster_stands(check, code):
+        if code is None or code in rows or cluster_exists_or_planned(check, code):
             continue
         from_day = min(u["from"] or check.days[0] for u in units.rows_by("cluster")[code])
         try:
@@ -188,11 +198,11 @@ def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
                 Cluster,
                 Cluster.stream_id(code),
                 lambda cluster, first=from_day: cluster.establish(  # type: ignore[misc]
-                    STAND_IN,
+                    PLACEHOLDER_CODE,
                     kind="CUM",
-                    council=check.council or STAND_IN,
+                    council=check.council or PLACEHOLDER_CODE,
                     from_day=first,
-                    document=DocumentRef(printed=STAND_IN),
+                    document=DocumentRef(printed=PLACEHOLDER_CODE),
                 ),
                 on=from_day,
             )
@@ -200,51 +210,51 @@ def _stand_in(check: Check, rows: dict[str, FileRow]) -> None:
             continue  # clusters.csv may lack this code too; that is reported once it can be read
 
 
-def cluster_stands(check: Check, code: str) -> bool:
+def cluster_exists_or_planned(check: LoadCheck, code: str) -> bool:
     """Return whether a cluster exists or is planned; otherwise what needs it is not checked."""
     return check.plan.state(Cluster, Cluster.stream_id(code)).from_day is not None
 
 
-def _check_same_cluster(check: Check, row: FileRow) -> None:
+def _check_same_cluster(check: LoadCheck, row: FileRow) -> None:
     """Add errors where the files' cluster differs from the ledger's with the same code."""
     table, stream = check.files.clusters, Cluster.stream_id(row["cluster"])
     cluster = check.stored_state(Cluster, stream)
-    if later_year(check, cluster.from_day):
+    if is_after_season(check, cluster.from_day):
         _establish_earlier(check, row)
         return
     names = names_in_season(check, cluster.names)
-    if row.reads("name") and row["name"] not in names:
-        naming = check.naming(stream, names[-1])
-        remedy = by_renaming(naming, "cluster.rename")
-        check.differs(At(table, row, "name"), names[-1], naming, remedy)
-    founding = check.recorded(stream, ClusterEstablished)
+    if row.could_read("name") and row["name"] not in names:
+        naming = check.naming_event(stream, names[-1])
+        remedy = remedy_by_renaming(naming, "cluster.rename")
+        check.add_mismatch(CellRef(table, row, "name"), names[-1], naming, remedy)
+    founding = check.last_event(stream, ClusterEstablished)
     if founding is None:
         return
     facts: ClusterEstablished = founding.facts
     recorded = {"kind": facts.kind, "from": facts.from_day, "decision": facts.document.printed}
     for column, value in recorded.items():
-        is_given = row.reads(column) and row[column] is not None
+        is_given = row.could_read(column) and row[column] is not None
         if (
             is_given
             and row[column] != value
             and not _stated_before(check, stream, column, row[column])
         ):
-            remedy = by_declaring(founding)
-            check.differs(At(table, row, column), value, founding, remedy)
+            remedy = remedy_by_voiding(founding)
+            check.add_mismatch(CellRef(table, row, column), value, founding, remedy)
     if check.council and facts.council != check.council:
         says = both(
             f"trong sổ cái thuộc Hội đồng {facts.council} (sự kiện số {founding.position})",
             f"In the ledger, this cluster belongs to the council {facts.council}.",
         )
-        check.fault(At(table, row, "cluster"), says)
+        check.fault(CellRef(table, row, "cluster"), says)
 
 
 def _cites(cell: object, document: DocumentRef | None) -> bool:
     """Return whether a cell names a document."""
-    return bool(cell and document and same_paper(DocumentRef(printed=str(cell)), document))
+    return bool(cell and document and is_same_document(DocumentRef(printed=str(cell)), document))
 
 
-def _stated_before(check: Check, stream: str, column: str, value: object) -> bool:
+def _stated_before(check: LoadCheck, stream: str, column: str, value: object) -> bool:
     """Return whether any valid founding event of a cluster has this first day or decision.
 
     A cluster has several if an earlier year was imported after a later one.
@@ -253,32 +263,32 @@ def _stated_before(check: Check, stream: str, column: str, value: object) -> boo
     def fits(facts: ClusterEstablished) -> bool:
         return value == facts.from_day if column == "from" else _cites(value, facts.document)
 
-    return column != "kind" and check.recorded(stream, ClusterEstablished, fits=fits) is not None
+    return column != "kind" and check.last_event(stream, ClusterEstablished, fits=fits) is not None
 
 
-def _establish_earlier(check: Check, row: FileRow) -> None:
+def _establish_earlier(check: LoadCheck, row: FileRow) -> None:
     """Move a cluster's start back, for a year that is imported after a later one (A.I.1)."""
     from_day = _first_day(check, row)
     check.put(
-        At(check.files.clusters, row, "from"),
+        CellRef(check.files.clusters, row, "from"),
         Cluster,
         Cluster.stream_id(row["cluster"]),
         lambda cluster: cluster.establish_earlier(
-            row["name"] or STAND_IN,
+            row["name"] or PLACEHOLDER_CODE,
             from_day=from_day,
-            document=DocumentRef(printed=row["decision"] or STAND_IN),
+            document=DocumentRef(printed=row["decision"] or PLACEHOLDER_CODE),
         ),
         on=from_day,
         behalf=_founder(check),
     )
 
 
-def later_year(check: Check, from_day: date | None) -> bool:
+def is_after_season(check: LoadCheck, from_day: date | None) -> bool:
     """Return whether `from_day` is after the end of the season being imported."""
     return check.days_known and from_day is not None and from_day > check.days[1]
 
 
-def names_in_season(check: Check, names: Names) -> list[str]:
+def names_in_season(check: LoadCheck, names: NameHistory) -> list[str]:
     """Return the names used on any day of the season, the latest last."""
     first, last = check.days
     return [names.on(first), *(name for since, name in names.rows if first < since <= last)]
@@ -287,7 +297,7 @@ def names_in_season(check: Check, names: Names) -> list[str]:
 # Units
 
 
-def check_units(check: Check) -> set[str]:
+def check_units(check: LoadCheck) -> set[str]:
     """Plan to register the units that the ledger lacks, and admit each to its cluster.
 
     Return the units whose membership has errors or could not be checked.
@@ -298,8 +308,8 @@ def check_units(check: Check) -> set[str]:
     for row in table.rows:
         if row["unit"] is not None:
             of_unit.setdefault(row["unit"], []).append(row)
-        in_file(check, At(table, row, "cluster"), clusters, codes)
-    duplicates = each_once(check, table, ("unit", "cluster", "from"))
+        check_code_listed(check, CellRef(table, row, "cluster"), clusters, codes)
+    duplicates = check_no_duplicates(check, table, ("unit", "cluster", "from"))
     for code, rows in of_unit.items():
         _register(check, code, rows)
     _ask_about_lost_zeros(check, table, "unit")
@@ -314,7 +324,9 @@ def check_units(check: Check) -> set[str]:
     return doubtful
 
 
-def in_file(check: Check, cell: At, other: FileTable, codes: AbstractSet[object]) -> bool:
+def check_code_listed(
+    check: LoadCheck, cell: CellRef, other: FileTable, codes: AbstractSet[object]
+) -> bool:
     """Return whether another file has a code; add an error if not, or record that it is unknown."""
     code = cell.row[cell.column]
     if code is None or code in codes:
@@ -337,7 +349,9 @@ def in_file(check: Check, cell: At, other: FileTable, codes: AbstractSet[object]
     return False
 
 
-def each_once(check: Check, table: FileTable, columns: tuple[str, str, str]) -> set[int]:
+def check_no_duplicates(
+    check: LoadCheck, table: FileTable, columns: tuple[str, str, str]
+) -> set[int]:
     """Add an error for each row that repeats an earlier one in `columns`; return their lines."""
     first_rows: dict[tuple[object, ...], FileRow] = {}
     duplicates: set[int] = set()
@@ -347,16 +361,16 @@ def each_once(check: Check, table: FileTable, columns: tuple[str, str, str]) -> 
             continue
         if (first := first_rows.setdefault(key, row)) is not row:
             check.fault(
-                At(table, row, columns[-1]),
+                CellRef(table, row, columns[-1]),
                 both(f"đã ghi ở dòng {first.line}", f"This repeats row {first.line}."),
             )
             duplicates.add(row.line)
     return duplicates
 
 
-def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
+def _register(check: LoadCheck, code: str, rows: Sequence[FileRow]) -> None:
     table, first = check.files.units, rows[0]
-    cell = At(table, first, "unit")
+    cell = CellRef(table, first, "unit")
     for column in ("name", "kind"):
         filled_rows = [row for row in rows if row[column] is not None]
         for row in filled_rows[1:]:
@@ -365,8 +379,8 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
                     f"khác với dòng {filled_rows[0].line}: «{filled_rows[0][column]}»",
                     f"Row {filled_rows[0].line} has «{filled_rows[0][column]}» for the same unit.",
                 )
-                check.fault(At(table, row, column), says)
-    check.code_is_free(cell, "unit")
+                check.fault(CellRef(table, row, column), says)
+    check.require_free_code(cell, "unit")
     if code in check.files.clusters.rows_by("cluster"):
         check.fault(
             cell,
@@ -377,8 +391,8 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
         )
     state = check.stored_state(Unit, Unit.stream_id(code))
     from_day = min((row["from"] for row in rows if row["from"]), default=None)
-    name = next((row["name"] for row in rows if row["name"]), STAND_IN)
-    if from_day and later_year(check, state.from_day):
+    name = next((row["name"] for row in rows if row["name"]), PLACEHOLDER_CODE)
+    if from_day and is_after_season(check, state.from_day):  # a later year was imported first
         register = partial(Unit.register_earlier, name=name, from_day=from_day)
         check.put(cell, Unit, state.stream, register, on=from_day)
         return
@@ -397,75 +411,94 @@ def _register(check: Check, code: str, rows: Sequence[FileRow]) -> None:
     )
 
 
-def _check_same_unit(check: Check, rows: Sequence[FileRow], unit: Unit) -> None:
+def _check_same_unit(check: LoadCheck, rows: Sequence[FileRow], unit: Unit) -> None:
     """Add errors where the files' unit differs from the ledger's with the same code."""
     table = check.files.units
-    registration = check.recorded(unit.stream, UnitRegistered)
+    registration = check.last_event(unit.stream, UnitRegistered)
     first = next((row for row in rows if row["name"] is not None), rows[0])
     names = names_in_season(check, unit.names)
     if first["name"] not in {None, *names}:
-        naming = check.naming(unit.stream, names[-1])
-        remedy = by_renaming(naming, "unit.rename")
-        check.differs(At(table, first, "name"), names[-1], naming, remedy)
-    kind = next((row for row in rows if row["kind"] is not None), None)
-    if kind is not None and kind["kind"] != unit.kind:
-        remedy = by_declaring(registration)
-        check.differs(At(table, kind, "kind"), unit.kind, registration, remedy)
+        naming = check.naming_event(unit.stream, names[-1])
+        remedy = remedy_by_renaming(naming, "unit.rename")
+        check.add_mismatch(CellRef(table, first, "name"), names[-1], naming, remedy)
+    row_with_kind = next((row for row in rows if row["kind"] is not None), None)
+    if row_with_kind is not None and row_with_kind["kind"] != unit.kind:
+        remedy = remedy_by_voiding(registration)
+        check.add_mismatch(CellRef(table, row_with_kind, "kind"), unit.kind, registration, remedy)
 
 
-def _admit(check: Check, row: FileRow, earlier: Sequence[FileRow]) -> bool:
+def _admit(check: LoadCheck, row: FileRow, earlier: Sequence[FileRow]) -> bool:
     """Plan to admit a unit to its cluster, unless the ledger has that membership (A.I.1).
 
     Return whether the unit is, or will be, a member as the row says.
     """
     table, unit = check.files.units, row["unit"]
-    if not row.reads("cluster", "from", "to"):
+    if not row.could_read("cluster", "from", "to"):
         says = both(
             f"{unit} thuộc cụm, khối nào vào ngày nào, vì dòng {row.line} còn ô chưa đọc được",
             f"the membership of {unit} in row {row.line}",
         )
         check.note_unchecked(table.file, says)
         return False
-    days = Days.of(row)
+    if not _check_no_overlap(check, row, earlier):
+        return False
+    days = DayRange.of(row)
     stream = Cluster.stream_id(row["cluster"])
-    for other in earlier:
-        if other.reads("from", "to") and days.meet(Days.of(other)):
-            says = both(
-                f"trùng thời gian với dòng {other.line} ({other['cluster']}); {ELSEWHERE}",
-                f"These days overlap row {other.line}; a unit is in one cluster at a time.",
-            )
-            says = extend_message(says, after=in_brackets(_MEMBERS, check.regulation))
-            check.fault(At(table, row, "from"), says)
-            return False
     memberships = check.known.memberships.get(unit, ())
-    if later := [m.from_day for m in memberships if later_year(check, m.from_day)]:
+    if later := [
+        membership.from_day
+        for membership in memberships
+        if is_after_season(check, membership.from_day)
+    ]:
         # End this membership before those that were imported for a later year.
         eve = min(later) - ONE_DAY
         days = days._replace(last=min(days.last or eve, eve))
+    # The unit's recorded periods of membership in this cluster; `what` is a member's code.
     terms = [b for b in check.stored_state(Cluster, stream).members if b.what == unit]
     same_start = [b for b in terms if b.from_day == days.first]
     if matches := same_start or [b for b in terms if b.overlaps(days.first, days.last)]:
         return _same_membership(check, row, days.last, matches[-1])
-    if not meets_season(check, table, row) or not _check_unit_exists(check, row):
+    if not check_overlaps_season(check, table, row) or not _check_unit_exists(check, row):
         return False
-    joining = check.plan.state(Unit, Unit.stream_id(unit))
-    others = [check.stored_state(Cluster, Cluster.stream_id(m.cluster)) for m in memberships]
-    if joining.from_day is None or not cluster_stands(check, row["cluster"]):
+    unit_state = check.plan.state(Unit, Unit.stream_id(unit))
+    units_clusters = [
+        check.stored_state(Cluster, Cluster.stream_id(membership.cluster))
+        for membership in memberships
+    ]
+    if unit_state.from_day is None or not cluster_exists_or_planned(check, row["cluster"]):
         return False
-    clusters = check.files.clusters.rows_by("cluster")
-    of_cluster = (r["decision"] for r in clusters.get(row["cluster"], ()))
-    paper = row["decision"] or next(of_cluster, None) or STAND_IN
+    cluster_rows = check.files.clusters.rows_by("cluster").get(row["cluster"], ())
+    founding_decision = cluster_rows[0]["decision"] if cluster_rows else None
+    paper = row["decision"] or founding_decision or PLACEHOLDER_CODE
     return check.put(
-        At(table, row, "unit"),
+        CellRef(table, row, "unit"),
         Cluster,
         stream,
-        lambda cluster: admission(cluster, joining, others, *days, DocumentRef(printed=paper)),
+        lambda cluster: admission_event(
+            cluster, unit_state, units_clusters, *days, DocumentRef(printed=paper)
+        ),
         on=days.first,
         behalf=_founder(check),
     )
 
 
-def _check_unit_exists(check: Check, row: FileRow) -> bool:
+def _check_no_overlap(check: LoadCheck, row: FileRow, earlier: Sequence[FileRow]) -> bool:
+    """Return whether a row shares no day with the unit's earlier rows; add an error if it does."""
+    days = DayRange.of(row)
+    for other in earlier:
+        if other.could_read("from", "to") and days.overlaps(DayRange.of(other)):
+            says = both(
+                f"trùng thời gian với dòng {other.line} ({other['cluster']}); "
+                f"{ONE_CLUSTER_AT_A_TIME}",
+                f"These days overlap row {other.line}; a unit is in one cluster at a time.",
+            )
+            says = extend_message(says, after=bracketed_clause(_MEMBERS, check.regulation))
+            check.fault(CellRef(check.files.units, row, "from"), says)
+            return False
+    return True
+
+
+def _check_unit_exists(check: LoadCheck, row: FileRow) -> bool:
     """Return whether the unit exists on the first day of its membership; add an error if not."""
     table, stream = check.files.units, Unit.stream_id(row["unit"])
     unit = check.stored_state(Unit, stream)
@@ -473,28 +506,30 @@ def _check_unit_exists(check: Check, row: FileRow) -> bool:
     if unit.from_day is None or exists:
         return True
     has_begun = row["from"] >= unit.from_day
-    event = check.recorded(stream, UnitDissolved if has_begun else UnitRegistered)
+    event = check.last_event(stream, UnitDissolved if has_begun else UnitRegistered)
     if has_begun and unit.to_day is not None:
         says = f"đơn vị đã kết thúc hoạt động sau ngày {viet_day(unit.to_day)}"
     else:
         says = f"sổ cái có đơn vị này từ ngày {viet_day(unit.from_day)}"
     of_event = f" (sự kiện số {event.position})" if event else ""
     english = f"In the ledger, this unit exists from {unit.from_day} to {unit.to_day or 'now'}."
-    check.fault(At(table, row, "from"), both(f"{says}{of_event}; {by_declaring(event)}", english))
+    check.fault(
+        CellRef(table, row, "from"), both(f"{says}{of_event}; {remedy_by_voiding(event)}", english)
+    )
     return False
 
 
-def _same_membership(check: Check, row: FileRow, last: date | None, term: Binding[str]) -> bool:
+def _same_membership(check: LoadCheck, row: FileRow, last: date | None, term: Binding[str]) -> bool:
     """Return whether the ledger's membership equals the row's; add an error if not.
 
     If an act ended it after the files were written, that is no error.
     """
     table, unit, stream = check.files.units, row["unit"], Cluster.stream_id(row["cluster"])
     fault_count = len(check.faults)
-    joining = check.recorded(
+    joining = check.last_event(
         stream, MemberAdmitted, fits=lambda e: (e.unit, e.from_day) == (unit, term.from_day)
     )
-    first: date | None = joining.facts.to_day if joining else term.to_day
+    original_last_day: date | None = joining.facts.to_day if joining else term.to_day
     if row["from"] != term.from_day:
         source = f" (sự kiện số {joining.position})" if joining else ""
         says = both(
@@ -503,26 +538,31 @@ def _same_membership(check: Check, row: FileRow, last: date | None, term: Bindin
             f"In the ledger, {unit} has been a member since {term.from_day}.",
         )
         if term.from_day >= check.days[0]:
-            says = join_messages("", [says, both("; ", " "), by_declaring(joining)])
-        check.fault(At(table, row, "from"), says)
-    if last not in {first, term.to_day, _last_unbroken_day(check, stream, term)}:
+            says = join_messages("", [says, both("; ", " "), remedy_by_voiding(joining)])
+        check.fault(CellRef(table, row, "from"), says)
+    accepted_last_days = {original_last_day, term.to_day, _last_unbroken_day(check, stream, term)}
+    if last not in accepted_last_days:
         if term.to_day is None:
-            remedy = by_act("cluster.leave", ", có văn bản")
-            check.differs(At(table, row, "to"), None, joining, remedy)
+            remedy = remedy_by_command("cluster.leave", ", có văn bản")
+            check.add_mismatch(CellRef(table, row, "to"), None, joining, remedy)
         else:
-            left = check.recorded(
+            left = check.last_event(
                 stream, MemberLeft, fits=lambda e: (e.unit, e.to_day) == (unit, term.to_day)
             )
             event = left or joining
-            check.differs(At(table, row, "to"), term.to_day, event, by_declaring(event))
+            check.add_mismatch(
+                CellRef(table, row, "to"), term.to_day, event, remedy_by_voiding(event)
+            )
     paper = joining.facts.document if joining else None
     if row["decision"] is not None and not _cites(row["decision"], paper):
         citation = paper.printed if paper else None
-        check.differs(At(table, row, "decision"), citation, joining, by_declaring(joining))
+        check.add_mismatch(
+            CellRef(table, row, "decision"), citation, joining, remedy_by_voiding(joining)
+        )
     return len(check.faults) == fault_count
 
 
-def _last_unbroken_day(check: Check, stream: str, term: Binding[str]) -> date | None:
+def _last_unbroken_day(check: LoadCheck, stream: str, term: Binding[str]) -> date | None:
     """Return the last day of a membership and of those that follow it without a gap."""
     members = [b for b in check.stored_state(Cluster, stream).members if b.what == term.what]
     last = term.to_day
@@ -534,33 +574,33 @@ def _last_unbroken_day(check: Check, stream: str, term: Binding[str]) -> date | 
 # Days
 
 
-class Days(NamedTuple):
+class DayRange(NamedTuple):
     """The first and the last day of a row, both included; without a last day it is open-ended."""
 
     first: date
     last: date | None
 
     @classmethod
-    def of(cls, row: FileRow) -> Days:
+    def of(cls, row: FileRow) -> DayRange:
         """Return the days of a row in which both can be read."""
         return cls(row["from"], row["to"])
 
-    def meet(self, other: Days) -> bool:
+    def overlaps(self, other: DayRange) -> bool:
         """Return whether two ranges have at least one day in common."""
         return (self.last is None or other.first <= self.last) and (
             other.last is None or self.first <= other.last
         )
 
 
-def meets_season(check: Check, table: FileTable, row: FileRow) -> bool:
-    """Add an error for days entirely outside the season, which must be a mistake."""
+def check_overlaps_season(check: LoadCheck, table: FileTable, row: FileRow) -> bool:
+    """Return whether a row's days overlap the season; add an error if not."""
     starts_on, ends_on = check.days
-    if Days.of(row).meet(Days(starts_on, ends_on)):
+    if DayRange.of(row).overlaps(DayRange(starts_on, ends_on)):
         return True
     column = "from" if row["from"] > ends_on else "to"
     season = f"{viet_day(starts_on)}–{viet_day(ends_on)}"
     check.fault(
-        At(table, row, column),
+        CellRef(table, row, column),
         both(
             f"nằm ngoài năm thi đua ({season})",
             f"This is outside the season, {starts_on} to {ends_on}.",
@@ -569,7 +609,7 @@ def meets_season(check: Check, table: FileTable, row: FileRow) -> bool:
     return False
 
 
-def _founder(check: Check) -> str | None:
+def _founder(check: LoadCheck) -> str | None:
     """Return on whose behalf clusters are recorded.
 
     That is the City under a built-in regulation, and nobody under an office's own.

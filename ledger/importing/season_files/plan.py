@@ -23,7 +23,7 @@ _NEVER = datetime(2000, 1, 1, tzinfo=UTC)
 """A planned event has no author and no time of recording yet."""
 
 
-class Planned(NamedTuple):
+class PlannedEvent(NamedTuple):
     """A planned event: its stream, its effective date, and on whose behalf it is recorded.
 
     The nth planned event will have the nth position of the load.
@@ -40,7 +40,7 @@ class Plan:
     """The current states of streams, and their states after the plan."""
 
     histories: Mapping[str, Sequence[AnyRecorded]]
-    planned: list[Planned] = field(default_factory=list)
+    planned: list[PlannedEvent] = field(default_factory=list)
     _states: dict[str, State] = field(default_factory=dict)
 
     def state[S: State](self, kind: type[S], stream: str) -> S:
@@ -72,7 +72,7 @@ class Plan:
             recorded_at=_NEVER, on=on, by=_NOBODY, facts=facts,
         )  # fmt: skip
         self._states[stream] = state.after(recorded)
-        self.planned.append(Planned(stream, event, on, behalf))
+        self.planned.append(PlannedEvent(stream, event, on, behalf))
 
     def declare_error[S: State](
         self, kind: type[S], recorded: AnyRecorded, *, reason: str, on: date
@@ -82,10 +82,10 @@ class Plan:
         history = self.histories[stream]
         event = Chronicle.folded(stream, history).declare_error(position, reason=reason)
         self._states[stream] = kind.folded(stream, history, without=[position])
-        self.planned.append(Planned(stream, event, on, None))
+        self.planned.append(PlannedEvent(stream, event, on, None))
 
     def acts(self) -> list[Act[Any]]:
-        """Return the acts in order; consecutive events with the same date and body are one act."""
+        """Return the acts in order: each a run of events with one stream, date and `behalf`."""
         groups = groupby(self.planned, key=lambda p: (p.stream, p.on, p.behalf))
         return [
             Act(

@@ -18,15 +18,15 @@ from uuid import uuid4
 from psycopg import Connection
 
 from ledger.acts.act import ACTIONS, Desk
-from ledger.acts.correcting.in_place import doubts_of_correction
+from ledger.acts.correcting.in_place import correction_warnings
 from ledger.acts.correcting.stated_points import (
     FOLLOW_CHOICE,
     asks_to_keep,
     keep_stated,
 )
-from ledger.acts.judging import Rehearsing
+from ledger.acts.dry_runs import PreviewJournal
 from ledger.acts.notices import notices_on
-from ledger.acts.overrulings import noting_rulings
+from ledger.acts.overrulings import acts_recording_rulings
 from ledger.acts.policy import SEASON_LOAD, Scope, require
 from ledger.acts.rehearsal import rehearse
 from ledger.acts.submitting import put
@@ -38,14 +38,18 @@ from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import RegulationAdopted, Season
 from ledger.importing.matching import load_key, was_loaded
-from ledger.importing.season_files.check import CODED, Check, KnownElsewhere
-from ledger.importing.season_files.computing import cards_about, cards_compared
+from ledger.importing.season_files.check import KINDS_SHARING_CODES, KnownElsewhere, LoadCheck
+from ledger.importing.season_files.comparative_scores import (
+    compared_card_versions,
+    scorecard_streams_to_read,
+)
 from ledger.importing.season_files.criteria import check_criteria
-from ledger.importing.season_files.files import LAYOUTS, SEASON, FoundFiles, SeasonFiles, find_files
+from ledger.importing.season_files.files import LAYOUTS, FoundFiles, SeasonFiles, find_files
 from ledger.importing.season_files.leaders import check_leaders
 from ledger.importing.season_files.members import check_clusters, check_units
 from ledger.importing.season_files.plan import Plan
 from ledger.importing.season_files.scores import check_self_scores
+from ledger.importing.season_files.season_toml import SEASON
 from ledger.importing.season_files.seasons import check_season
 from ledger.journal.journal import Act, Mandate
 from ledger.journal.mapper import canonical
@@ -60,10 +64,10 @@ from ledger.projections.directory import memberships
 from ledger.questions.organising.namesakes import names_in_use
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
 from ledger.tables.faults import FaultyFiles, FileFault
-from ledger.tables.overruling import rulings_said
-from ledger.tables.scores.printed_sums import LOOK_AGAIN, is_doubt
+from ledger.tables.overruling import describe_all_rulings
+from ledger.tables.scores.printed_sums import LOOK_AGAIN, is_warning
 from ledger.tables.scores.self_scores import SELF_SCORES
-from ledger.text.damage import damage_typed
+from ledger.text.damage import typed_text_damage
 
 _ORDER = {
     PurePath(name).stem: n for n, name in enumerate((SEASON, *(layout.file for layout in LAYOUTS)))
@@ -88,10 +92,11 @@ _COUNTED = {
 Totals = tuple[tuple[str, Decimal | None], ...]
 InPlace = Sequence[tuple[dict[str, str], dict[str, Any]]]
 """The path and body of each command that corrects an already reviewed self-score."""
+# `_ANYWAY` is the user's choice («co» is yes, «khong» no) to correct despite the warnings.
 _SUBMIT, _ANYWAY = "cluster.submit-scores", (FOLLOW_CHOICE, "co")
 
 
-class Loaded(NamedTuple):
+class SeasonLoadResult(NamedTuple):
     """The result of a load: its events, which are none if the ledger had everything.
 
     `again` means that the same files were loaded before, and this is that load's result.
@@ -108,7 +113,7 @@ class Loaded(NamedTuple):
     @property
     def doubts(self) -> tuple[str, ...]:
         """Return the remarks that are warnings, such as a printed total that differs."""
-        return tuple(filter(is_doubt, self.remarks))
+        return tuple(filter(is_warning, self.remarks))
 
     @property
     def counts(self) -> dict[str, int]:
@@ -137,7 +142,7 @@ class Loaded(NamedTuple):
             both(f"{name}: tự chấm {viet(total)} điểm", f"{name}: self-score {total}")
             for name, total in self.totals
         )
-        remarks = sorted(self.remarks, key=is_doubt, reverse=True)
+        remarks = sorted(self.remarks, key=is_warning, reverse=True)
         return join_messages(
             "\n", map(mark_untranslated, (self._summary(), *totals, *self.notices, *remarks))
         )
@@ -171,7 +176,7 @@ def season_load(
     command: str | None = None,
     answers: Answers = NOTHING_ANSWERED,
     correcting: str | None = None,
-) -> Loaded:
+) -> SeasonLoadResult:
     """Record what an office's files contain and the ledger lacks, in one transaction.
 
     `answers` decide what the files leave open, such as whether 1.000 is a thousand.
@@ -183,7 +188,7 @@ def season_load(
     council's standing body on that day, and Conflict if the ledger changed meanwhile. Nothing
     was recorded then, except corrections of reviewed self-scores.
     """
-    if says := damage_typed(correcting or ""):
+    if says := typed_text_damage(correcting or ""):
         raise FaultyFiles((FileFault("lý do thay", 0, "", says, correcting),))
     day = on or ledger.today()
     files = directory if isinstance(directory, FoundFiles) else find_files(directory)
@@ -201,23 +206,22 @@ def season_load(
     content = canonical({"act": SEASON_LOAD.act, "season": season, "digest": digest})
     # These files were loaded before. If that load has been superseded, derive a new idempotency
     # key from its first position, and look again.
-    while season and (first := ledger.journal.first_answer(mandate, content)):
-        if command or not _is_overtaken(ledger, first.events):
-            return Loaded(season, first.events, again=True, remarks=files.left_out)
+    while season and (first := ledger.journal.original_receipt(mandate, content)):
+        if command or not _is_superseded(ledger, first.events):
+            return SeasonLoadResult(
+                season, first.events, again=True, remarks=files.unread_file_remarks
+            )
         mandate = replace(mandate, command=load_key(first.events[0].position, digest[:32]))
-    council = toml["council"]
-    # Otherwise the files have errors.
-    if council and ledger.journal.history(Council.stream_id(council)):
-        scope = Scope(season=season, council=council)
-        row = SEASON_LOAD
-        require(ledger, row.says, row.clause, row.may, by, day, scope)
+    _require_right_to_load(ledger, by, day, season, toml["council"])
     rules = None
     with suppress(Unknown):  # reported when the files are checked
         rules = ledger.regulations.by_id(mandate.regulation)
     acts, relies_on, remarks, totals, in_place = _plan_load(
         ledger, files.read(answers, rules), day, correcting
     )
-    if isinstance(ledger.journal, Rehearsing) and len(in_place) + bool(acts) > 1:
+    transaction_count = len(in_place) + (1 if acts else 0)
+    if isinstance(ledger.journal, PreviewJournal) and transaction_count > 1:
+        # «This page replaces only one reviewed scorecard at a time; use the command line.»
         says = "trang này mỗi lần chỉ thay một phiếu đã rà soát; dùng lệnh thidua season load"
         raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),))
     corrections, correction_remarks = _correct(ledger, by, in_place, answers)
@@ -225,16 +229,25 @@ def season_load(
     if not acts:
         # Answering «nothing new» confirms the events that were read, so they must be replicated.
         ledger.journal.wait_replicated()
-        return Loaded(season, corrections, remarks=remarks)
-    acts += noting_rulings(by, rulings_said(answers.preview) if answers.preview else ())
+        return SeasonLoadResult(season, corrections, remarks=remarks)
+    acts += acts_recording_rulings(
+        by, describe_all_rulings(answers.preview) if answers.preview else ()
+    )
     desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
     receipt = desk.record(acts, relies_on=relies_on)
     remarks += (*notices_on(ledger, receipt.events),)
-    return Loaded(season, corrections + receipt.events, receipt.again, remarks, totals)
+    return SeasonLoadResult(season, corrections + receipt.events, receipt.again, remarks, totals)
 
 
-def _is_overtaken(ledger: Ledger, events: Sequence[AnyRecorded]) -> bool:
-    """Return whether a load was since voided in part, or followed by one of other files."""
+def _require_right_to_load(ledger: Ledger, by: Actor, day: date, season: str, council: str) -> None:
+    """Check the author's right. A missing or unknown council is left to the files' check."""
+    if council and ledger.journal.history(Council.stream_id(council)):
+        scope = Scope(season=season, council=council)
+        require(ledger, SEASON_LOAD.says, SEASON_LOAD.clause, SEASON_LOAD.may, by, day, scope)
+
+
+def _is_superseded(ledger: Ledger, events: Sequence[AnyRecorded]) -> bool:
+    """Return whether a load was voided in part, or a later load wrote to one of its streams."""
     positions = {event.position for event in events}
     histories = ledger.journal.histories([*{event.stream for event in events}]).values()
     return any(
@@ -252,6 +265,7 @@ def _correct(
     Each is a transaction of its own, so all are tried first. After a crash, a new load resumes.
     """
     model = ACTIONS[_SUBMIT].body
+    # The user's choice whether agreed points stay as they are, or follow the correction.
     answer = {"keep_stated": keep_stated(dict(answers.chosen).get(FOLLOW_CHOICE))}
     bodies = [
         (path, model.model_validate(body | {"corrects": body["corrects"] | answer}))
@@ -260,7 +274,7 @@ def _correct(
     doubts = list[str]()
     for path, body in bodies:
         try:
-            doubts += doubts_of_correction(
+            doubts += correction_warnings(
                 ledger, rehearse(ledger, _SUBMIT, path, body, by=actor).events
             )
         except (Refused, NotAllowed) as refusal:
@@ -272,7 +286,7 @@ def _correct(
                     f"{english_of(refusal.says)} Add {keep} to keep it, or {follow} to change it.",
                 )
             raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),)) from None
-    is_previewed = isinstance(ledger.journal, Rehearsing) or answers.preview
+    is_previewed = isinstance(ledger.journal, PreviewJournal) or answers.preview
     if doubts and not (is_previewed or _ANYWAY in answers.chosen):
         remedy = f"vẫn sửa thì thêm --choose {'='.join(_ANYWAY)}"
         raise FaultyFiles(
@@ -294,34 +308,38 @@ def _plan_load(
 ) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals, InPlace]:
     """Return the acts, the versions that they rely on, remarks, totals, and corrections in place.
 
-    Raises FaultyFiles if there are errors. The content of the files is no longer needed
-    afterwards, and may take much memory.
+    Raises FaultyFiles if there are errors. The `LoadCheck` is not returned, so that the parsed
+    files, which may be large, can be freed before recording.
     """
     check = check_season_files(ledger, files, on, correcting)
     if faults := (*files.faults, *check.faults):
         raise FaultyFiles(_in_order(faults), _in_order(check.unjudged))
-    relies_on = {**cards_compared(check), **_relied_on(check.plan)}
+    relies_on = {**compared_card_versions(check), **_relied_on(check.plan)}
     relies_on |= check.known.adoptable.relies_on if check.known.adoptable else {}
     return (
         check.plan.acts(),
         relies_on,
         (*files.remarks, *check.remarks),
         _totals(check),
-        check.in_place,
+        check.in_place_corrections,
     )
 
 
-def _totals(check: Check) -> Totals:
+def _totals(check: LoadCheck) -> Totals:
     """Return the name and the total of each unit whose self-score is planned."""
-    plan, units = check.plan, check.files.units.rows_by("unit")
-    submissions = (entry for entry in plan.planned if isinstance(entry.event, SelfScoreSubmitted))
-    cards = (plan.state(Scorecard, entry.stream) for entry in submissions)
-    return tuple((units[card.code(2)][-1]["name"], card.sum(Layer.SELF)[0]) for card in cards)
+    rows_by_unit = check.files.units.rows_by("unit")
+    totals = []
+    for entry in check.plan.planned:
+        if isinstance(entry.event, SelfScoreSubmitted):
+            last_row = rows_by_unit[Scorecard.part(entry.stream, "unit")][-1]
+            total, _ = check.plan.state(Scorecard, entry.stream).total_and_missing(Layer.SELF)
+            totals.append((last_row["name"], total))
+    return tuple(totals)
 
 
 def check_season_files(
     ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None = None
-) -> Check:
+) -> LoadCheck:
     """Return the files, checked by themselves and against the ledger, with the planned events."""
     season = files.season["id"]
     units = sorted({row["unit"] for row in files.units.rows if row["unit"]})
@@ -330,10 +348,10 @@ def check_season_files(
     streams = [
         *ledger.journal.streams(Cluster.stream_prefix()),
         Council.stream_id(files.season["council"]),
-        *(f"{kind}/{code}" for code in (*units, *clusters) for kind in CODED),
+        *(f"{kind}/{code}" for code in (*units, *clusters) for kind in KINDS_SHARING_CODES),
     ]
     if season:
-        streams += [Season.stream_id(season), *cards_about(ledger, files, units)]
+        streams += [Season.stream_id(season), *scorecard_streams_to_read(ledger, files, units)]
         streams += ledger.journal.streams(CriteriaSet.stream_prefix(season))
     histories = ledger.journal.histories(streams, whole=True)
     elsewhere = _known_elsewhere(ledger, units)
@@ -343,13 +361,14 @@ def check_season_files(
             elsewhere = replace(elsewhere, adoptable=adoptable)
         except Unknown as unknown:
             elsewhere = replace(elsewhere, not_adoptable=unknown.says)
-    check = Check(files, Plan(histories), elsewhere, on, correcting)
+    check = LoadCheck(files, Plan(histories), elsewhere, on, correcting)
     councils = [check.council] if check.council else []
     in_use = {k: names_in_use(ledger, k, check.days[0], councils) for k in ("unit", "cluster")}
     check.known = replace(elsewhere, names=in_use)
     check_season(check)
     check_clusters(check)
-    check_leaders(check, check_units(check))
+    doubtful_units = check_units(check)
+    check_leaders(check, doubtful_units)
     check_self_scores(check, check_criteria(check))
     return check
 
@@ -367,11 +386,12 @@ def _relied_on(plan: Plan) -> dict[str, int]:
         if stream.startswith((Cluster.stream_prefix(), CriteriaSet.stream_prefix()))
         and stream not in changing
     }
-    new = [p.stream.split("/") for p in plan.planned if not plan.histories.get(p.stream)]
-    free_codes = {
-        f"{other}/{path[1]}": 0 for path in new if path[0] in CODED for other in CODED
-        if other != path[0]
-    }  # fmt: skip
+    free_codes: dict[str, int] = {}
+    for entry in plan.planned:
+        kind, *key = entry.stream.split("/")
+        if kind in KINDS_SHARING_CODES and not plan.histories.get(entry.stream):
+            # Version 0: the other kinds' streams with this new code must still be empty.
+            free_codes |= {f"{other}/{key[0]}": 0 for other in KINDS_SHARING_CODES if other != kind}
     return {**others, **free_codes}
 
 
@@ -393,8 +413,9 @@ def _codes(connection: Connection[Any], query: str, *params: str) -> list[str]:
 
 def _in_order(faults: Sequence[FileFault]) -> tuple[FileFault, ...]:
     """Return errors sorted by file and line."""
-    return tuple(
-        sorted(
-            faults, key=lambda f: (_ORDER.get(PurePath(f.file).stem.partition("-")[0], -1), f.line)
-        )
-    )
+
+    def file_and_line(fault: FileFault) -> tuple[int, int]:
+        usual_stem = PurePath(fault.file).stem.partition("-")[0]
+        return _ORDER.get(usual_stem, -1), fault.line
+
+    return tuple(sorted(faults, key=file_and_line))

@@ -17,10 +17,10 @@ from ledger.aggregates.scorecard.stages import SCORERS
 from ledger.aggregates.unit import UnitKind
 from ledger.exports.workbooks.book import (
     HEAD_GREY,
-    POINTS,
+    POINTS_FORMAT,
     Book,
     Cell,
-    Wrapped,
+    WrappedText,
     print_on_a4,
     set_height,
 )
@@ -32,14 +32,14 @@ from ledger.tables.file_table import FileRow, FileTable
 
 _DAY = "Ngày như 31/12/2024."
 _CODE = "Chữ không dấu và số, không có dấu cách."
-_LEFT = f"{_DAY} Để trống nếu còn trong cụm, khối."
+_LAST_DAY = f"{_DAY} Để trống nếu còn trong cụm, khối."
 HELP: Mapping[str, Mapping[str, tuple[int, str]]] = {
     "units.csv": {
         "unit": (12, f"Mã riêng của đơn vị, không bao giờ dùng lại. {_CODE}"),
         "name": (34, "Tên đầy đủ của đơn vị."),
         "cluster": (14, "Mã cụm, khối, như ở tệp clusters."),
         "from": (12, f"Ngày đơn vị vào cụm, khối. {_DAY}"),
-        "to": (12, f"Ngày cuối ở cụm, khối. {_LEFT}"),
+        "to": (12, f"Ngày cuối ở cụm, khối. {_LAST_DAY}"),
         "kind": (26, "Chọn trong danh sách."),
         "group": (14, "Chỉ ghi khi cụm, khối có nhiều bảng tiêu chí: mã nhóm dùng chung một bảng."),
         "decision": (34, "Chỉ ghi khi khác quyết định thành lập cụm, khối."),
@@ -105,21 +105,21 @@ _LISTS: Mapping[tuple[str, str], Mapping[str, str]] = {
 }
 _FORMATS = {
     **dict.fromkeys(("from", "to", "on", "criteria_on"), "dd/mm/yyyy"),
-    **dict.fromkeys(("max", "points"), POINTS),
+    **dict.fromkeys(("max", "points"), POINTS_FORMAT),
     "measured": "General",
 }
 """All other columns are text: else Excel takes the code 1.10 for 1.1, and 2-3 for a day."""
-_LISTED = "Danh mục"
+_LISTS_SHEET = "Danh mục"
 _SPARE_ROWS = 1_000
 """The number of empty rows below the data that also get choice lists and help."""
 
 
-def to_fill(table: FileTable) -> bytes:
+def fillable_workbook(table: FileTable) -> bytes:
     """Return a table as a workbook in which people go on writing."""
-    return workbook([_Filled(table), _help(table)])
+    return workbook([_DataSheet(table), _help_sheet(table)])
 
 
-class _Filled(NamedTuple):
+class _DataSheet(NamedTuple):
     """The sheet with the rows, and the hidden one with the lists to choose from."""
 
     table: FileTable
@@ -127,24 +127,28 @@ class _Filled(NamedTuple):
     def draw(self, book: Book) -> None:
         """Add the data sheet and the hidden sheet of lists to a workbook."""
         file, columns = self.table.layout.file, self.table.layout.columns
-        page = book.sheet(TITLES[file])
+        page = book.add_sheet(TITLES[file])
         widths = [float(HELP[file][column.name][0]) for column in columns]
         texts, look_of = [], dict[int, dict[str, object]]()
         for index, column in enumerate(columns):
             look = {"bold": True, "align": "center", "bg_color": HEAD_GREY}
             look_of[index] = {"num_format": _FORMATS.get(column.name, "@")}
-            page.set_column(index, index, widths[index], book.look(border=0, **look_of[index]))
+            page.set_column(
+                index, index, widths[index], book.cell_format(border=0, **look_of[index])
+            )
             book.write(page, 0, index, column.headings[0], **look)
-            texts.append(Wrapped(column.headings[0], widths[index] - 2, bold=True))
+            texts.append(WrappedText(column.headings[0], widths[index] - 2, bold=True))
         set_height(page, 0, texts)
         for line, row in enumerate(self.table.rows, start=1):
             cells = [self._cell(row, column.name) for column in columns]
             for index, cell in enumerate(cells):
                 book.write(page, line, index, cell, **look_of[index])
             with_widths = zip(cells, widths, strict=True)
-            set_height(page, line, [Wrapped(c, w) for c, w in with_widths if isinstance(c, str)])
+            set_height(
+                page, line, [WrappedText(c, w) for c, w in with_widths if isinstance(c, str)]
+            )
         last = len(self.table.rows)
-        self._advise(page, last + _SPARE_ROWS, _write_lists(book, file))
+        self._add_hints_and_lists(page, last + _SPARE_ROWS, _write_lists(book, file))
         page.freeze_panes(1, 1)
         page.autofilter(0, 0, last, len(columns) - 1)
         page.repeat_rows(0)
@@ -159,7 +163,7 @@ class _Filled(NamedTuple):
             return value
         return _LISTS.get((self.table.layout.file, column), {}).get(str(value), str(value))
 
-    def _advise(self, page: Worksheet, last: int, lists: Mapping[str, str]) -> None:
+    def _add_hints_and_lists(self, page: Worksheet, last: int, lists: Mapping[str, str]) -> None:
         """Say beside each cell what to write in it, and offer the lists."""
         file = self.table.layout.file
         for index, column in enumerate(self.table.layout.columns):
@@ -182,18 +186,18 @@ def _write_lists(book: Book, file: str) -> dict[str, str]:
     lists = {column: names for (owner, column), names in _LISTS.items() if owner == file}
     if not lists:
         return {}
-    page = book.sheet(_LISTED)
+    page = book.add_sheet(_LISTS_SHEET)
     page.hide()
     ranges = {}
     for index, (column, names) in enumerate(lists.items()):
         for row, name in enumerate(names.values()):
             page.write_string(row, index, name)
         letter = chr(ord("A") + index)
-        ranges[column] = f"='{_LISTED}'!${letter}$1:${letter}${len(names)}"
+        ranges[column] = f"='{_LISTS_SHEET}'!${letter}$1:${letter}${len(names)}"
     return ranges
 
 
-def _help(table: FileTable) -> Tab:
+def _help_sheet(table: FileTable) -> Tab:
     """Return the sheet that says what each column is for."""
     columns = (
         TabColumn("Cột", 22, bold=True),

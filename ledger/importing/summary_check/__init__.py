@@ -1,7 +1,7 @@
 """Check an office's existing summary table of results (soát bảng tổng hợp), without a ledger.
 
 `checking` is the entry point. It verifies the sums (`sums`), and compares ranks with totals
-(`order`), awards with totals and rules (`awards`), and the table with an earlier version
+(`ranks`), awards with totals and rules (`awards`), and the table with an earlier version
 (`versions`).
 
 A summary does not say which columns make a total or how it ranks, and asking first would

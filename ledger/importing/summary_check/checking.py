@@ -10,19 +10,19 @@ from itertools import combinations
 
 from ledger.importing.summary_check.awards import check_awards, check_rules
 from ledger.importing.summary_check.findings import (
-    OPEN,
+    NEEDS_JUDGEMENT,
     CellFinding,
     CheckedSummary,
-    RelationGrounds,
+    RelationEvidence,
 )
-from ledger.importing.summary_check.order import (
+from ledger.importing.summary_check.ranks import (
     by_cluster,
     by_sheet,
     check_ranks,
     group_rows,
     list_names,
 )
-from ledger.importing.summary_check.sums import check_sums, total_of
+from ledger.importing.summary_check.sums import check_sums, final_total_column
 from ledger.importing.summary_check.versions import check_changes
 from ledger.kernel.values import viet_integer
 from ledger.rulebook.regulation import Regulation
@@ -32,13 +32,15 @@ from ledger.tables.files.limits import MOST_ROWS_SHOWN, reading_in_time
 from ledger.tables.files.opening import open_sheets
 from ledger.tables.overruling import apply_rulings
 from ledger.tables.summary.rows import NO_SUMMARY, ClusterSummary, SummaryRow, whole_summary
-from ledger.text.damage import no_value
+from ledger.text.damage import missing_value_problem
 from ledger.text.names import bare_name, spelling
 from ledger.text.unreadable import UnreadableFile
 
 _SCHOOL = f"{spelling('trường')} "
-_NEEDED = "bảng mỗi dòng một đơn vị, có dòng tiêu đề, một cột tên và ít nhất một cột số"
-_NOTHING = "không thấy phép tính, mức tối đa hay thứ hạng nào để soát; bảng có thiếu cột nào không"
+_EXPECTED_LAYOUT = "bảng mỗi dòng một đơn vị, có dòng tiêu đề, một cột tên và ít nhất một cột số"
+_NOTHING_TO_CHECK = (
+    "không thấy phép tính, mức tối đa hay thứ hạng nào để soát; bảng có thiếu cột nào không"
+)
 
 
 def check_files(
@@ -63,7 +65,7 @@ def check_files(
             faults.append(FileFault(name, bad.line, "", bad.says, accepts=bad.accepts))
             continue
         if not (summary and summary.rows):
-            faults.append(FileFault(name, 0, "", NO_SUMMARY, accepts=_NEEDED))
+            faults.append(FileFault(name, 0, "", NO_SUMMARY, accepts=_EXPECTED_LAYOUT))
             continue
         with reading_in_time(name):
             report = check_summary(name, summary, rules, answers)
@@ -75,15 +77,15 @@ def check_files(
         ]:
             check_changes(report, earlier[-1])
         elif results:
-            report.understood.append("không so với tệp trước, vì hai tệp có các đơn vị khác nhau")
+            report.assumptions.append("không so với tệp trước, vì hai tệp có các đơn vị khác nhau")
         results.append(report)
         units.append(unit_names)
     if faults:
         raise FaultyFiles(tuple(faults))
-    earlier_files = {other.earlier for other in results}
+    earlier_files = {other.earlier_file for other in results}
     for result in results:
-        if not (result.covered or result.doubts or result.file in earlier_files):
-            result.doubts.append(FileFault(result.file, 0, "", _NOTHING))
+        if not (result.checked_cells or result.doubts or result.file in earlier_files):
+            result.doubts.append(FileFault(result.file, 0, "", _NOTHING_TO_CHECK))
     return results
 
 
@@ -97,47 +99,61 @@ def check_summary(
     report, rows = CheckedSummary(file, summary, answers=answers), summary.rows
     clusters = len(group_rows(rows, by_cluster))
     in_clusters = f" trong {viet_integer(clusters)} cụm, khối" if clusters > 1 else ""
-    report.understood += [f"{viet_integer(len(rows))} đơn vị{in_clusters}", *summary.remarks]
-    report.doubts += summary.skipped
+    report.assumptions += [f"{viet_integer(len(rows))} đơn vị{in_clusters}", *summary.remarks]
+    report.doubts += summary.skipped_parts
     for sheet_rows in group_rows(rows, by_sheet):
         check_sums(report, sheet_rows[0].table, sheet_rows)
     _check_duplicates(report)
     check_ranks(report)
-    used_columns = {(row.table, column) for row, column in report.covered}
-    for row, column, fault in ((r, *cell) for r in rows for cell in r.broken.items()):
-        if _needs_figure(row, column, is_related=(row.table, column) in used_columns):
-            report.unread.append(fault)
-            grounds = RelationGrounds(is_stated=bool(no_value(text := fault.found or "")))
-            says = f"{row.unit}: «{printable_excerpt(text)}» {fault.says}"
-            asks = f"Có phải {row.table.columns.header.label(column)} chỉ được ghi số không?"
-            if report.accepts(grounds, row.table, column, says, asks):
-                report.findings.append(CellFinding("UNREADABLE", row.unit, fault))
+    _check_unreadable_cells(report)
     check_awards(report)
     if rules or any(row.text_in("award") for row in rows):
-        report.covered.update((r, total.at) for r in report.totals if (total := total_of(r)))
+        report.checked_cells.update(
+            (row, total.column_index) for row in report.totals if (total := final_total_column(row))
+        )
     if rules:
         check_rules(report, rules)
     else:
         report.unchecked.append("mốc điểm, số lượng và điều kiện khen thưởng: chưa có quy định")
     if any(row.text_in("grade") for row in rows) and not (rules and rules.grades):
         report.unchecked.append("xếp loại: chưa có quy định về các loại")
-    report.unchecked += _left_out(report)
-    report.understood[:] = dict.fromkeys(report.understood)
+    report.unchecked += _unchecked_parts(report)
+    report.assumptions[:] = dict.fromkeys(report.assumptions)
     report.unchecked[:] = dict.fromkeys(report.unchecked)
     sheets = [table.sheet.name for table in summary.tables]
     report.findings.sort(
-        key=lambda f: (sheets.index(f.at.sheet), f.at.line, len(f.at.cell), f.at.cell)
+        key=lambda f: (sheets.index(f.fault.sheet), f.fault.line, len(f.fault.cell), f.fault.cell)
     )
     return report
 
 
+def _check_unreadable_cells(report: CheckedSummary) -> None:
+    """Find the cells that have words where a figure is needed."""
+    used_columns = {(row.table, column) for row, column in report.checked_cells}
+    for row in report.summary.rows:
+        for column, fault in row.unreadable_cells.items():
+            if not _needs_figure(row, column, is_related=(row.table, column) in used_columns):
+                continue
+            report.unreadable_cells.append(fault)
+            text = fault.found or ""
+            grounds = RelationEvidence(is_stated=bool(missing_value_problem(text)))
+            says = f"{row.unit}: «{printable_excerpt(text)}» {fault.says}"
+            asks = f"Có phải {row.table.columns.header.label(column)} chỉ được ghi số không?"
+            if report.confirm_relation(grounds, row.table, column, says, asks):
+                report.findings.append(CellFinding("UNREADABLE", row.unit, fault))
+
+
 def _needs_figure(row: SummaryRow, column: int, *, is_related: bool) -> bool:
-    """Return whether words in a cell are wrong, and not a way to say that a unit has no score."""
+    """Return whether words in a cell are wrong, and not a way to say that a unit has no score.
+
+    `is_related`: other cells of the column took part in a check. `columns.sums` has the columns
+    recognised as a scorecard's sums, and a column of the kind "place" may be a further rank.
+    """
     columns = row.table.columns
     if not columns.sums:
         return (
             is_related
-            and len(row.broken) == 1
+            and len(row.unreadable_cells) == 1
             and column in columns.figures
             and columns.figures[column].kind != "place"
         )
@@ -160,7 +176,7 @@ def _check_duplicates(summary: CheckedSummary) -> None:
     for row in rows:  # words before a name, such as a class or a district, tell namesakes apart
         before = (
             row.texts.get(column, "")
-            for column in range(min(row.table.columns.all_of("unit")))
+            for column in range(min(row.table.columns.indexes_of("unit")))
             if column not in row.figures
             and not row.table.columns.header.headings[column].casefold().startswith("mã")
         )
@@ -185,62 +201,68 @@ def _check_duplicates(summary: CheckedSummary) -> None:
     for first, *others in group_rows(rows, names.__getitem__):
         for row in (r for r in others if frozenset((r.table, first.table)) not in repeating):
             sheet = "" if row.table is first.table else f" của trang «{first.table.sheet.name}»"
-            column = min(row.table.columns.all_of("unit"))
+            column = min(row.table.columns.indexes_of("unit"))
             place = (
                 first.table.sheet.marks.in_word.get(first.number) or f"dòng {first.number}{sheet}"
             )
-            summary.find("TWICE", row, column, f"đã có ở {place}")
+            summary.add_finding("TWICE", row, column, f"đã có ở {place}")
 
 
-def _left_out(report: CheckedSummary) -> Iterable[str]:
+def _unchecked_parts(report: CheckedSummary) -> Iterable[str]:
     """Yield the sheets, columns and rows that were not checked."""
     summary = report.summary
     if sheets := summary.unread.get(NO_SUMMARY):
         yield f"{', '.join(sheets)}: {NO_SUMMARY}"
-    used_columns = {(row.table, column) for row, column in report.covered}
+    used_columns = {(row.table, column) for row, column in report.checked_cells}
     for table in summary.tables:
         columns = table.columns
-        alone = (
+        unused_columns = (
             column
-            for column in (*columns.figures, *columns.all_of("rank"))
+            for column in (*columns.figures, *columns.indexes_of("rank"))
             if (table, column) not in used_columns
         )
-        if names := ", ".join(map(columns.header.label, alone)):
+        if names := ", ".join(map(columns.header.label, unused_columns)):
             yield f"{names}: không thấy liên hệ với cột nào"
-        if not (columns.all_of("rank") or any(c.kind == "place" for c in columns.figures.values())):
+        if not (
+            columns.indexes_of("rank") or any(c.kind == "place" for c in columns.figures.values())
+        ):
             yield "thứ hạng: không thấy cột nào"
-        if not (columns.all_of("award") or any(row.text_in("award") for row in summary.rows)):
+        if not (columns.indexes_of("award") or any(row.text_in("award") for row in summary.rows)):
             yield "đề nghị khen thưởng: không thấy cột nào"
-    lost_rows = {(fault.sheet, fault.line) for fault in summary.lost}
-    feet = (row for row in summary.feet if (row.table.sheet.name, row.number) not in lost_rows)
-    yield from (f"dòng «{row.unit}»: số chung của nhiều đơn vị" for row in feet)
-    yield from map(str, summary.lost)
+    lost_rows = {(fault.sheet, fault.line) for fault in summary.unassigned_rows}
+    footers = (
+        row for row in summary.footer_rows if (row.table.sheet.name, row.number) not in lost_rows
+    )
+    yield from (f"dòng «{row.unit}»: số chung của nhiều đơn vị" for row in footers)
+    yield from map(str, summary.unassigned_rows)
     blank: Sequence[SummaryRow] = [row for row in summary.rows if row not in report.totals]
     if blank:
         yield f"{list_names(blank)}: chưa có điểm sau cùng"
 
 
-def extent(results: Sequence[CheckedSummary]) -> str:
+def describe_coverage(results: Sequence[CheckedSummary]) -> str:
     """Return a sentence on how many figures and rows were checked, excluding earlier versions."""
-    earlier = {report.earlier for report in results}
+    earlier = {report.earlier_file for report in results}
     rows = [
         (report, row)
         for report in results
         if report.file not in earlier
         for row in report.summary.rows
     ]
-    cells = [(row, column) in report.covered for report, row in rows for column in row.figures]
+    cells = [
+        (row, column) in report.checked_cells for report, row in rows for column in row.figures
+    ]
     covered_cells, figures = viet_integer(sum(cells)), viet_integer(len(cells))
     return f"Đã soát {covered_cells} trong {figures} ô số của {viet_integer(len(rows))} dòng"
 
 
 def conclusion(results: Sequence[CheckedSummary]) -> str:
     """Return the answer in one sentence; the faults of an earlier version are counted apart."""
-    earlier = {report.earlier for report in results} - {""}
+    earlier = {report.earlier_file for report in results} - {""}
     findings = [finding for report in results for finding in report.findings]
     wrong = {
         (cell.file, cell.sheet, cell.line, cell.cell)
-        for cell in (f.at for f in findings if f.is_wrong)
+        for cell in (f.fault for f in findings if f.is_wrong)
     }
     before = sum(file in earlier for file, *_ in wrong)
     now = len(wrong) - before
@@ -250,11 +272,16 @@ def conclusion(results: Sequence[CheckedSummary]) -> str:
     else:
         parts = ["Chưa kết luận được" if questions else "Không thấy ô nào sai"]
     parts += [f"{viet_integer(questions)} điều cần hỏi"] if questions else []
-    if open_ := sum(
-        finding.kind in OPEN and finding.at.file not in earlier for finding in findings
-    ):
-        parts.append(f"{viet_integer(open_)} đề nghị cần xem lại")
+    to_review = sum(
+        finding.kind in NEEDS_JUDGEMENT and finding.fault.file not in earlier
+        for finding in findings
+    )
+    if to_review:
+        parts.append(f"{viet_integer(to_review)} đề nghị cần xem lại")
     if earlier:
         changes = sum(finding.kind == "CHANGED" for finding in findings)
-        parts.append(f"{f'{viet_integer(changes)} ô' if changes else 'không ô nào'} khác bản trước")
-    return "; ".join([*parts, *([f"bản trước có {viet_integer(before)} ô sai"] if before else [])])
+        changed_cells = f"{viet_integer(changes)} ô" if changes else "không ô nào"
+        parts.append(f"{changed_cells} khác bản trước")
+    if before:
+        parts.append(f"bản trước có {viet_integer(before)} ô sai")
+    return "; ".join(parts)

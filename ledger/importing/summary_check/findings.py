@@ -12,10 +12,10 @@ from typing import Literal, NamedTuple
 
 from ledger.kernel.values import viet_whole
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.candidates import NO, YES, at_header, choose
+from ledger.tables.choice_questions import NO, YES, choose, fault_at_heading
 from ledger.tables.faults import FileFault
 from ledger.tables.file_table import Layout
-from ledger.tables.files.sheets import letters
+from ledger.tables.files.sheets import column_letters
 from ledger.tables.grids import plain_figure
 from ledger.tables.summary.rows import ClusterSummary, SummaryRow, SummaryTable
 from ledger.tables.table import TableReading
@@ -24,15 +24,23 @@ CellFindingKind = Literal[
     "UNREADABLE", "SUM", "MAXIMUM", "TWICE", "RANK", "PASSED_OVER", "RULES", "CHANGED",
     "MOVED", "TIE", "EXPLAINED", "ORDER", "UNRANKED", "UNMATCHED",
 ]  # fmt: skip
-OPEN = frozenset({"EXPLAINED", "UNMATCHED"})
+"""What was found at a cell.
+
+- TWICE: a repeated row. RULES: an award or grade that the regulation does not allow.
+- PASSED_OVER: a better unit was passed over for an award. EXPLAINED: so, but with a noted reason.
+- CHANGED: it differs from the earlier version. MOVED: it only changed as a consequence.
+- ORDER: the change from the self-score moved the unit's rank.
+- UNRANKED: no rank, despite more points than a ranked unit. UNMATCHED: an unknown award.
+"""
+NEEDS_JUDGEMENT = frozenset({"EXPLAINED", "UNMATCHED"})
 """The remarks on an award that only a person can judge."""
-REMARKS = OPEN | {"MOVED", "TIE", "ORDER", "UNRANKED"}
+REMARKS = NEEDS_JUDGEMENT | {"MOVED", "TIE", "ORDER", "UNRANKED"}
 """The kinds of findings that a correct table may have too."""
-NO_CHANCE = 3
+ROWS_BEYOND_CHANCE = 3
 """The number of rows from which their agreement is no longer put down to chance."""
 
 
-class RelationGrounds(NamedTuple):
+class RelationEvidence(NamedTuple):
     """The evidence for a relation.
 
     `witnesses` counts the rows that fit it, identical ones once, and `against` those that do
@@ -44,22 +52,22 @@ class RelationGrounds(NamedTuple):
     is_stated: bool = False
 
     @property
-    def suffice(self) -> bool:
+    def is_sufficient(self) -> bool:
         """Whether the table states the relation, or nearly all rows bear it out."""
-        minimum = self.against * (3 if self.against < NO_CHANCE else 6)
+        minimum = self.against * (3 if self.against < ROWS_BEYOND_CHANCE else 6)
         return self.is_stated or self.witnesses >= max(minimum, 2)
 
 
-A_GUESS = RelationGrounds()
+NO_EVIDENCE = RelationEvidence()
 """No evidence at all, so the user is always asked."""
 
 
 class CellFinding(NamedTuple):
-    """A fault or a remark; `at` has its cell and its words."""
+    """A fault or a remark on one cell, with the cell's address and the message."""
 
     kind: CellFindingKind
     unit: str
-    at: FileFault
+    fault: FileFault
 
     @property
     def is_wrong(self) -> bool:
@@ -74,16 +82,16 @@ class CheckedSummary:
     file: str
     summary: ClusterSummary
     findings: list[CellFinding] = field(default_factory=list)
-    understood: list[str] = field(default_factory=list)
+    assumptions: list[str] = field(default_factory=list)
     """What the table was taken to mean, such as which columns add up."""
     unchecked: list[str] = field(default_factory=list)
-    printed: dict[SummaryRow, Decimal] = field(default_factory=dict)
+    printed_totals: dict[SummaryRow, Decimal] = field(default_factory=dict)
     """The last total of each row that has one."""
     totals: dict[SummaryRow, Decimal] = field(default_factory=dict)
     """Each row's corrected total: the sum of its parts, where the printed total differs."""
     merits: dict[SummaryRow, Decimal] = field(default_factory=dict)
     """The figure by which each row is ranked: its total, percentage, or sum before capping."""
-    ranked_whole: bool = False
+    is_ranked_overall: bool = False
     """Whether its units are ranked across clusters."""
     places: dict[SummaryRow, int] = field(default_factory=dict)
     """The ranks that `merits` give."""
@@ -91,14 +99,14 @@ class CheckedSummary:
     """The names of the grade and the awards that the rules give each row."""
     scale: Decimal | None = None
     """The scale (the full score) under which the rules were applied."""
-    earlier: str = ""
+    earlier_file: str = ""
     """The file with the version that it was compared with."""
     answers: Answers = NOTHING_ANSWERED
     doubts: list[FileFault] = field(default_factory=list)
     """The questions about relations that too few rows bear out."""
-    covered: set[tuple[SummaryRow, int]] = field(default_factory=set)
+    checked_cells: set[tuple[SummaryRow, int]] = field(default_factory=set)
     """The cells that were compared with something."""
-    unread: list[FileFault] = field(default_factory=list)
+    unreadable_cells: list[FileFault] = field(default_factory=list)
     """The cells that have something else where a figure is needed."""
 
     @property
@@ -106,37 +114,42 @@ class CheckedSummary:
         """Return all that a person has yet to answer."""
         return [*self.summary.faults, *self.doubts]
 
-    def accepts(
-        self, grounds: RelationGrounds, table: SummaryTable, column: int, says: str, asks: str
+    def confirm_relation(
+        self, grounds: RelationEvidence, table: SummaryTable, column: int, says: str, asks: str
     ) -> bool:
         """Return whether cells that differ from a relation are wrong; on weak grounds, ask first.
 
         What a person has not confirmed is named as unchecked.
         """
-        if grounds.suffice or self.answer(table, column, says, asks, "không, bỏ qua") == YES:
+        if grounds.is_sufficient or self.ask(table, column, says, asks, "không, bỏ qua") == YES:
             return True
         self.unchecked.append(says)
         return False
 
-    def answer(self, table: SummaryTable, column: int, says: str, asks: str, no: str) -> str | None:
+    def ask(self, table: SummaryTable, column: int, says: str, asks: str, no: str) -> str | None:
         """Return a person's yes or no about a column; ask if there is none yet."""
         asking = TableReading(Layout(self.file, ()), self.file, self.answers)
-        fault = at_header(asking, table.sheet, table.columns.header, column, f"{says}. {asks[:-1]}")
+        fault = fault_at_heading(
+            asking, table.sheet, table.columns.header, column, f"{says}. {asks[:-1]}"
+        )
         fault = fault._replace(
-            column=letters(column), in_word=table.sheet.marks.in_word.get(fault.line, "")
+            column=column_letters(column),
+            word_location=table.sheet.marks.in_word.get(fault.line, ""),
         )
         answer = choose(asking, fault, asks, {YES: "đúng, nêu các ô lệch", NO: no})
         questions = {doubt.question for doubt in self.doubts}
         self.doubts += (doubt for doubt in asking.faults if doubt.question not in questions)
         return answer
 
-    def find(self, kind: CellFindingKind, row: SummaryRow, at: int, says: str) -> None:
+    def add_finding(self, kind: CellFindingKind, row: SummaryRow, column: int, says: str) -> None:
         """Add a finding at a cell of a row."""
-        self.findings.append(CellFinding(kind, row.unit, row.at(at, f"{row.unit}: {says}")))
+        self.findings.append(
+            CellFinding(kind, row.unit, row.fault_at(column, f"{row.unit}: {says}"))
+        )
 
     @property
     def faults(self) -> list[FileFault]:
-        """Return each cell that is wrong, with all that is wrong there."""
+        """Return each cell that is wrong or changed from the earlier version, messages joined."""
         return self._by_cell(remarks=False)
 
     @property
@@ -146,26 +159,24 @@ class CheckedSummary:
 
     def _by_cell(self, *, remarks: bool) -> list[FileFault]:
         cells: dict[tuple[str, str, int, str], FileFault] = {}
-        for _, unit, fault in (
-            finding for finding in self.findings if (finding.kind in REMARKS) is remarks
-        ):
-            first = cells.setdefault(
-                key := (fault.file, fault.sheet, fault.line, fault.cell), fault
-            )
+        for kind, unit, fault in self.findings:
+            if (kind in REMARKS) is not remarks:
+                continue
+            key = fault.file, fault.sheet, fault.line, fault.cell
+            first = cells.setdefault(key, fault)
             if first is not fault:
-                cells[key] = first._replace(
-                    says=f"{first.says};{fault.says.removeprefix(f'{unit}:')}"
-                )
+                addition = fault.says.removeprefix(f"{unit}:")
+                cells[key] = first._replace(says=f"{first.says};{addition}")
         return [*cells.values()]
 
 
-def exactly(figure: Decimal | None) -> str:
+def format_exact(figure: Decimal | None) -> str:
     """Return a figure as points are written, but with all of its decimals."""
     return plain_figure(figure) if figure and figure != round(figure, 2) else viet_whole(figure)
 
 
 def notes_on(file: str, results: Iterable[CheckedSummary]) -> list[FileFault]:
-    """Return what a copy of one of the files gets as notes."""
+    """Return the faults and remarks on one file, to annotate the cells of a copy of it."""
     notes = (
         (*report.faults, *(note._replace(says=f"Lưu ý. {note.says}") for note in report.remarks))
         for report in results

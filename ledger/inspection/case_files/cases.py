@@ -20,7 +20,7 @@ from ledger.kernel.values import on_one_line, text, viet_count
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import people, roles_of, season_listed
 
-INSPECTING = frozenset({Role.INSPECTOR, Role.INSPECTORATE})
+INSPECTING_ROLES = frozenset({Role.INSPECTOR, Role.INSPECTORATE})
 TITLE_LENGTH = 200
 NO_CASE = "không có hồ sơ kiểm tra này"
 """The same message for a missing case and for somebody else's, so as not to reveal cases."""
@@ -36,11 +36,13 @@ _ADD_INSPECTOR = (
 )
 
 
-def inspecting_as(ledger: Ledger, person: str) -> tuple[Actor, ...]:
+def inspector_roles(ledger: Ledger, person: str) -> tuple[Actor, ...]:
     """Return the inspecting roles that a person holds today; empty for a non-inspector."""
-    roles = roles_of(ledger, person).held(ledger.today())
+    roles = roles_of(ledger, person).roles_on(ledger.today())
     return tuple(
-        Actor(person=person, body=body, role=role) for body, role in roles if role in INSPECTING
+        Actor(person=person, body=body, role=role)
+        for body, role in roles
+        if role in INSPECTING_ROLES
     )
 
 
@@ -49,20 +51,20 @@ def all_inspectors(ledger: Ledger) -> list[str]:
     candidates = (
         holder.person
         for holder in people(ledger)
-        if any(r.role in INSPECTING for r in holder.roles)
+        if any(r.role in INSPECTING_ROLES for r in holder.roles)
     )
-    return [person for person in candidates if inspecting_as(ledger, person)]
+    return [person for person in candidates if inspector_roles(ledger, person)]
 
 
 def expect_inspector(ledger: Ledger, person: str) -> None:
     """Raise NotAllowed for somebody who does not inspect today."""
-    if not inspecting_as(ledger, person):
+    if not inspector_roles(ledger, person):
         raise NotAllowed("chỉ người đang được giao vai trò thanh tra mới có hồ sơ kiểm tra")
 
 
 def cases_of(ledger: Ledger, person: str) -> list[CaseHeading]:
     """Return the cases that a person sees, the latest first."""
-    if not inspecting_as(ledger, person):
+    if not inspector_roles(ledger, person):
         return []
     with ledger.glancing() as connection:
         cursor = connection.cursor(row_factory=class_row(CaseHeading))
@@ -78,7 +80,7 @@ def case_heading(ledger: Ledger, case: str, person: str) -> CaseHeading:
 
 
 @contextmanager
-def writing_in(ledger: Ledger, case: str, person: str) -> Iterator[Connection[Any]]:
+def case_transaction(ledger: Ledger, case: str, person: str) -> Iterator[Connection[Any]]:
     """Yield a connection whose transaction holds the case's write lock.
 
     Raises Unknown if the person has no access to the case.
@@ -98,7 +100,7 @@ def random_id() -> str:
     return secrets.token_hex(8)
 
 
-def id_once(once: str, *parts: str) -> str:
+def idempotent_id(once: str, *parts: str) -> str:
     """Return an id derived from a form's random token `once`, so that resending is harmless.
 
     The token is not stored, so the id does not give away a text that is erased later.
@@ -138,7 +140,7 @@ def open_case(
     except Unknown:
         faults.add(Refused("hãy chọn một năm thi đua có trong sổ", field="season"))
     faults.refuse()
-    case = id_once(once, person, season, title, scope)
+    case = idempotent_id(once, person, season, title, scope)
     with ledger.glancing() as connection, connection.transaction():
         is_new = connection.execute(
             "insert into desk.cases (id, title, season, scope, person) values (%s, %s, %s, %s, %s)"
@@ -152,11 +154,11 @@ def open_case(
     return case
 
 
-def describe_case(
+def edit_case_heading(
     ledger: Ledger, case: str, person: str, *, title: str, scope: str, version: int
 ) -> None:
     """Change the title and the scope. Raises Conflict if they changed since `version`."""
-    with writing_in(ledger, case, person) as connection:
+    with case_transaction(ledger, case, person) as connection:
         faults = Faults()
         title, scope = _check_title_and_scope(faults, title, scope)
         faults.refuse()
@@ -175,7 +177,7 @@ def describe_case(
 def add_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> None:
     """Give `fellow` access to a case. Raises Refused if they are not an inspector today."""
     inspects = fellow in all_inspectors(ledger)
-    with writing_in(ledger, case, person) as connection:
+    with case_transaction(ledger, case, person) as connection:
         if not inspects:
             raise Refused("hãy chọn một người đang được giao vai trò thanh tra", field="fellow")
         connection.execute(_ADD_INSPECTOR, (case, fellow))
@@ -189,7 +191,7 @@ def remove_inspector(ledger: Ledger, case: str, person: str, fellow: str) -> Non
     opener = case_heading(ledger, case, person).person
     if fellow in {person, opener}:
         raise Refused("không bớt được chính mình hoặc người mở hồ sơ", field="fellow")
-    with writing_in(ledger, case, person) as connection:
+    with case_transaction(ledger, case, person) as connection:
         delete_sql = "delete from desk.case_inspectors where case_id = %s and person = %s"
         connection.execute(delete_sql, (case, fellow))
 

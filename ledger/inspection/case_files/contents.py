@@ -115,7 +115,7 @@ class PinnedMatter:
     """The reasons that authors gave when a command's preview warned them of this signal."""
 
     @property
-    def came_back(self) -> bool:
+    def is_reopened(self) -> bool:
         """Return whether it was closed, and its events have changed since."""
         now = self.signal_now.positions if self.signal_now else ()
         return bool(self.closings) and self.closings[-1].positions != now
@@ -123,7 +123,7 @@ class PinnedMatter:
     @property
     def closing(self) -> SignalClosing | None:
         """Return the conclusion that currently applies; None while the matter is open."""
-        return self.closings[-1] if self.closings and not self.came_back else None
+        return self.closings[-1] if self.closings and not self.is_reopened else None
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -12,13 +12,13 @@ from zlib import crc32
 
 from pydantic import TypeAdapter
 
-from ledger.inspection.case_files.cases import case_heading, random_id, writing_in
+from ledger.inspection.case_files.cases import case_heading, case_transaction, random_id
 from ledger.inspection.case_files.contents import PinKind, PinnedFigure, PinnedSignal
 from ledger.inspection.scrutiny.matters import SeasonMatter, season_matters
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel import patterns as re
 from ledger.kernel.refusals import Refused, Unknown
-from ledger.kernel.values import position_written, viet_day
+from ledger.kernel.values import parse_position, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.inspecting.history import event
@@ -45,7 +45,7 @@ _WORKED_ON = """
 """
 
 
-class ToPin(NamedTuple):
+class PinTarget(NamedTuple):
     """What a page showed, and at which point in time.
 
     `subject` is the key of a signal, `unit` or `unit/criterion`, or the position of an event.
@@ -57,7 +57,7 @@ class ToPin(NamedTuple):
     valid_on: date | None = None
 
 
-def pin(ledger: Ledger, case: str, person: str, target: ToPin) -> str:
+def pin(ledger: Ledger, case: str, person: str, target: PinTarget) -> str:
     """Pin something from the case's season, and return the id of the new matter.
 
     If an identical snapshot is already pinned, return its id. Raises Unknown if the target
@@ -65,7 +65,7 @@ def pin(ledger: Ledger, case: str, person: str, target: ToPin) -> str:
     """
     season = case_heading(ledger, case, person).season
     identity = (case, target.kind, target.subject, snapshot_of(ledger, season, target))
-    with writing_in(ledger, case, person) as connection:
+    with case_transaction(ledger, case, person) as connection:
         if row := connection.execute(_IDENTICAL_PIN, identity).fetchone():
             return str(row[0])
         matter = random_id()
@@ -75,7 +75,7 @@ def pin(ledger: Ledger, case: str, person: str, target: ToPin) -> str:
 
 def unpin(ledger: Ledger, case: str, person: str, matter: str) -> None:
     """Remove a matter from a case. Raises Refused if it has notes, questions or closings."""
-    with writing_in(ledger, case, person) as connection:
+    with case_transaction(ledger, case, person) as connection:
         delete_sql = "delete from desk.case_pins where case_id = %s and id = %s"
         worked_on = connection.execute(_WORKED_ON, {"pin": matter}).rowcount
         # Raising rolls the deletion back.
@@ -83,7 +83,7 @@ def unpin(ledger: Ledger, case: str, person: str, matter: str) -> None:
             raise Refused("nội dung này đã có ghi chú, câu hỏi hoặc kết luận, nên không gỡ được")
 
 
-def snapshot_of(ledger: Ledger, season: str, target: ToPin) -> str:
+def snapshot_of(ledger: Ledger, season: str, target: PinTarget) -> str:
     """Return the JSON snapshot to store for a pin; `{}` for an event, which the journal has.
 
     Raises Unknown if the target did not exist at its position.
@@ -96,7 +96,7 @@ def snapshot_of(ledger: Ledger, season: str, target: ToPin) -> str:
         if signal is None:
             raise Unknown("ở mốc đã xem không có dấu hiệu này")
         return STORED_SIGNAL.dump_json(signal).decode()
-    position = position_written(target.subject)
+    position = parse_position(target.subject)
     if not position or str(position) != target.subject:
         raise Unknown("không có sự kiện này")
     # Called only to raise Unknown if the event did not exist then.
@@ -107,9 +107,10 @@ def snapshot_of(ledger: Ledger, season: str, target: ToPin) -> str:
 def signals_at(
     ledger: Ledger, season: str, position: int, valid_on: date | None = None
 ) -> dict[str, PinnedSignal]:
-    """Return by key a season's signals and findings, in the order of its list of matters.
+    """Return a season's signals and findings by key, in the order of the inspectors' list.
 
-    The first of each matter carries the others, so that one pin keeps the whole matter.
+    That list groups those about the same thing into a `SeasonMatter`. The first of each group
+    carries the others, so that one pin keeps the whole group.
     """
     season_list = season_matters(ledger, season, position, valid_on, whole=True)
     pinnable = {}
@@ -138,11 +139,13 @@ def finding_as_signal(finding: DutyFinding) -> SignalView:
     title = TITLES.get(finding.finding) or kind_by_code(finding.finding).name
     cure_note = f"; đã khắc phục ngày {viet_day(finding.cured_on)}" if finding.cured_on else ""
     says = finding.says.removesuffix(finding.detail)
-    wording = crc32(re.sub(r"[\d.]+ ngày", "", says).encode())  # days overdue grow
+    # The key must stay the same while the days overdue grow, so hash the text without them.
+    wording = crc32(re.sub(r"[\d.]+ ngày", "", says).encode())
     subject = finding.unit or ("" if finding.positions else finding.cluster)
     key_parts = finding.finding, subject, finding.arose_on, *finding.positions[:1], wording
+    # The innocent explanation: it was done on paper, but is not recorded yet.
     rule_out = "Việc đã làm trên giấy mà chưa ghi vào sổ."
-    return SignalKind("FINDING", title, rule_out, basis_of(finding.finding)).seen(
+    return SignalKind("FINDING", title, rule_out, basis_of(finding.finding)).signal(
         f"{finding.says}{cure_note}.",
         cluster=finding.cluster or "",
         units=[finding.unit] if finding.unit else [],
@@ -185,7 +188,7 @@ def figure_at(
     )
 
 
-def season_of_event(ledger: Ledger, target: ToPin) -> str | None:
+def season_of_event(ledger: Ledger, target: PinTarget) -> str | None:
     """Return the season of the target event's stream; None if it belongs to no season."""
     # Called only to raise Unknown if there is no such event.
     snapshot_of(ledger, "", target)

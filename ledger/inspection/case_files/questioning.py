@@ -13,13 +13,13 @@ from pydantic import BaseModel
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import Rehearsal, record_as_seen, rehearse
-from ledger.inspection.case_files.cases import checked_text, inspecting_as
+from ledger.inspection.case_files.cases import checked_text, inspector_roles
 from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import Faults, Invalid, Refused
 from ledger.kernel.values import day
 from ledger.ledger import Ledger
-from ledger.questions.cuts import day_written
+from ledger.questions.cuts import parse_day
 
 _ASK = "inquiry.ask"
 _GONE = "hồ sơ không có nội dung này; có thể người khác vừa gỡ"
@@ -32,12 +32,12 @@ _LINK = """
 
 
 class MatterQuestion(NamedTuple):
-    """What an inspector asks about a matter: of a unit, or with `of_head` of the unit's head."""
+    """A question on a matter, put to a unit or, if `is_for_head`, to its cluster's Head."""
 
     matter: str
     unit: str
     text: str
-    of_head: bool = False
+    is_for_head: bool = False
     due: str = ""
     """The day for the answer, as it was typed."""
 
@@ -45,12 +45,12 @@ class MatterQuestion(NamedTuple):
 def rehearse_question(
     ledger: Ledger, case: str, person: str, question: MatterQuestion
 ) -> Rehearsal:
-    """Preview a question without recording it. Raises Refused if `put_question` would."""
+    """Preview a question without recording it. Raises Refused if `record_question` would."""
     path, body, actor = _build_command(ledger, case, person, question)
     return rehearse(ledger, _ASK, path, body, by=actor)
 
 
-def put_question(
+def record_question(
     ledger: Ledger,
     case: str,
     person: str,
@@ -59,7 +59,11 @@ def put_question(
     command: str,
     marks: Sequence[str],
 ) -> int:
-    """Record a rehearsed question and its link in one transaction; return its position."""
+    """Record a previewed question and its link in one transaction; return its position.
+
+    `command` is the idempotency key. `marks` are the fingerprints of the previewed events; raises
+    Conflict, and records nothing, if the events would now differ.
+    """
     path, body, actor = _build_command(ledger, case, person, question)
     link = [(_LINK, (case, question.matter))]
     receipt = record_as_seen(
@@ -84,10 +88,11 @@ def _build_command(
     due = None
     if question.due.strip():
         with suppress(ValueError, Invalid):
-            due = (due_text := day_written(question.due.strip())) and day(due_text)
+            due_text = parse_day(question.due.strip())
+            due = day(due_text) if due_text else None
         faults.check(due, "hãy ghi hạn trả lời như 20/12/2024", field="due")
     faults.refuse()
     events = [event.position for event in matter.events]
-    body = {"question": text, "of_head": question.of_head, "due": due, "events": events}
+    body = {"question": text, "of_head": question.is_for_head, "due": due, "events": events}
     path = {"season": inspection.season, "unit": question.unit}
-    return path, ACTIONS[_ASK].body.model_validate(body), inspecting_as(ledger, person)[0]
+    return path, ACTIONS[_ASK].body.model_validate(body), inspector_roles(ledger, person)[0]

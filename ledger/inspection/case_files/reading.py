@@ -13,7 +13,7 @@ from datetime import date, datetime
 from functools import partial
 from typing import NamedTuple
 
-from ledger.inspection.case_files.cases import case_heading, cases_of, inspecting_as
+from ledger.inspection.case_files.cases import case_heading, cases_of, inspector_roles
 from ledger.inspection.case_files.contents import (
     CaseFile,
     CaseNote,
@@ -30,10 +30,10 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
-from ledger.questions.answer import EventTold, cut_view, views_at
+from ledger.questions.answer import EventTold, cut_view, event_views_at
 from ledger.questions.inspecting.inquiries import inquiries
 from ledger.questions.organising.directory import names_now
-from ledger.questions.supposing.foreseen import unit_of
+from ledger.questions.supposing.previews import unit_of
 
 _INSPECTORS = "select person from desk.case_inspectors where case_id = %s order by at"
 _PINS = """
@@ -113,15 +113,7 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
             ),
             volunteered=tuple(v.event for v in inquiry_list.volunteered if v.signal == pin.subject),
         )
-        if matter.signal and matter.signal_now:
-            pinned_signal = matter.signal
-            follow = partial(_current_positions, ledger, now=matter.signal_now.positions)
-            updated_closings = (replace(c, positions=follow(c.positions)) for c in matter.closings)
-            matter = replace(matter, closings=(*updated_closings,))
-            new_positions = {*present[pin.subject].positions} - {*follow(pinned_signal.positions)}
-            matter = replace(
-                matter, added=_event_views(ledger, new_positions, Cut(now.position, None))
-            )
+        matter = _with_signal_changes(ledger, matter, now.position)
         if pin.kind == "FIGURE":
             with suppress(Unknown):  # its self-score was entered in error
                 figure = figure_at(ledger, heading.season, pin.subject, now.position)
@@ -130,10 +122,25 @@ def case_file(ledger: Ledger, case: str, person: str) -> CaseFile:
     return CaseFile(
         **vars(heading),
         as_of=cut_view(now),
-        inspectors=tuple(inspector for inspector in inspectors if inspecting_as(ledger, inspector)),
+        inspectors=tuple(
+            inspector for inspector in inspectors if inspector_roles(ledger, inspector)
+        ),
         matters=tuple(matters),
         notes=(*notes[None],),
     )
+
+
+def _with_signal_changes(ledger: Ledger, matter: PinnedMatter, position: int) -> PinnedMatter:
+    """Add the events that a signal gained up to `position`; point closings at replayed copies."""
+    if not (matter.signal and matter.signal_now):
+        return matter
+    follow = partial(_current_positions, ledger, now=matter.signal_now.positions)
+    closings = tuple(
+        replace(closing, positions=follow(closing.positions)) for closing in matter.closings
+    )
+    new_positions = {*matter.signal_now.positions} - {*follow(matter.signal.positions)}
+    new_events = _event_views(ledger, new_positions, Cut(position, None))
+    return replace(matter, closings=closings, added=new_events)
 
 
 def _in_list_order(pins: Sequence[_Pin], keys: Sequence[str]) -> list[_Pin]:
@@ -157,7 +164,7 @@ def pinned_subjects(ledger: Ledger, person: str, season: str) -> set[str]:
 def concluded_signals(
     ledger: Ledger, person: str, season: str, present: Iterable[SignalView]
 ) -> dict[str, ConcludedSignal]:
-    """Return by key the signals that were closed in a case of the season which a person sees."""
+    """Return by key the last conclusion on each `present` signal, in the person's cases."""
     case_ids = [case.id for case in cases_of(ledger, person) if case.season == season]
     if not case_ids:
         return {}
@@ -180,7 +187,7 @@ def _current_positions(
     ledger: Ledger, earlier: Collection[int], now: Collection[int]
 ) -> tuple[int, ...]:
     """Map a signal's `earlier` positions to those of their replayed copies in `now`, if any."""
-    versions = FactVersions(ledger.journal.chosen([*earlier, *now]), ledger.journal)
+    versions = FactVersions(ledger.journal.events_at([*earlier, *now]), ledger.journal)
     originals = {
         position: versions.last_typed_version(event) for position, event in versions.events.items()
     }
@@ -198,7 +205,7 @@ def _event_views(ledger: Ledger, positions: Collection[int], cut: Cut) -> tuple[
     """Return the views of some events, as they were at a point in time."""
     if not positions:
         return ()
-    return views_at(ledger, ledger.journal.chosen(sorted(positions)), cut)
+    return event_views_at(ledger, ledger.journal.events_at(sorted(positions)), cut)
 
 
 def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
@@ -218,7 +225,7 @@ def _as_pinned(ledger: Ledger, pin: _Pin) -> PinnedMatter:
         unit = names_now(ledger).get(figure.unit, figure.unit)
         says, units = f"{label} của {unit}: {viet(figure.points)} điểm", (figure.unit,)
     else:
-        recorded = ledger.journal.chosen(positions)
+        recorded = ledger.journal.events_at(positions)
         own_unit = unit_of(recorded[0])
         says = events[0].says
         units = (own_unit,) if own_unit else tuple(recorded[0].facts.concerns())

@@ -18,7 +18,7 @@ from ledger.aggregates.scorecard import Scorecard
 from ledger.audit.evidence.archive import INDEX
 from ledger.audit.evidence.bundle import bundle
 from ledger.audit.evidence.selection import is_of_season
-from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 from ledger.audit.evidence.verifier import LIMITS
 from ledger.audit.evidence.zip import pack_zip
 from ledger.inspection.case_reports.sections import ReportSection
@@ -29,25 +29,25 @@ from ledger.ledger import Ledger
 from ledger.questions.inspecting.proof import published_log
 
 PURPOSE = "Phục vụ công tác kiểm tra"
-"""The reason of every bundle made for a report; all roles read it."""
+"""The reason recorded for every bundle of a report; it is generic because all roles can read it."""
 _MAKE = "evidence-bundle.make"
 
 
 class ProofPlan(NamedTuple):
     """Which of a report's events are already in a bundle, need a new one, or cannot have one."""
 
-    shown: dict[int, int]
+    bundle_by_event: dict[int, int]
     """Maps an event's position to the position at which the bundle containing it was recorded."""
-    lacking: dict[str, list[int]]
+    unbundled_by_unit: dict[str, list[int]]
     """Maps a unit to the positions of the events that a new bundle about that unit must contain."""
-    outside: set[int]
-    """The positions of events that no bundle of the season can contain; `why_outside` explains."""
-    why_outside: str
+    unprovable: set[int]
+    """The positions of events that no bundle of the season can contain; see `why_unprovable`."""
+    why_unprovable: str
 
     def is_covered(self, ledger: Ledger) -> bool:
         """Return whether a published checkpoint covers all the bundles."""
         sizes = published_log(ledger).sizes()
-        return max(self.shown.values(), default=0) <= max(sizes, default=0)
+        return max(self.bundle_by_event.values(), default=0) <= max(sizes, default=0)
 
 
 def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -> ProofPlan:
@@ -67,7 +67,7 @@ def proof_plan(ledger: Ledger, season: str, sections: Sequence[ReportSection]) -
         scored_units = (unit for unit in section.matter.units if unit in cards.values())
         # Every bundle is about a unit with a scorecard; use any such unit if the section has none.
         host = next(scored_units, next(iter(cards.values()), None))
-        for event in ledger.journal.chosen(section.positions):
+        for event in ledger.journal.events_at(section.positions):
             showing = [
                 bundle_position
                 for bundle_position, streams in bundles
@@ -98,7 +98,7 @@ def _bundles_with_reasons(ledger: Ledger, season: str) -> list[tuple[int, set[st
 
 def make_bundles(ledger: Ledger, season: str, plan: ProofPlan, actor: Actor) -> None:
     """Record the bundles that a plan lacks. Raises NotAllowed if the actor may not make any."""
-    for unit, events in sorted(plan.lacking.items()):
+    for unit, events in sorted(plan.unbundled_by_unit.items()):
         body = ACTIONS[_MAKE].body(season=season, unit=unit, events=events, reason=PURPOSE)
         put(ledger, _MAKE, {}, body, by=actor)
 
@@ -110,15 +110,16 @@ def proof_archive(ledger: Ledger, season: str, sections: Sequence[ReportSection]
     and Unknown if the ledger has no transparency log.
     """
     plan = proof_plan(ledger, season, sections)
-    if plan.lacking:
+    if plan.unbundled_by_unit:
         raise Conflict("báo cáo có sự kiện chưa nằm trong gói nào; hãy lập gói chứng cứ trước")
     if not plan.is_covered(ledger):
         raise Conflict("nhân chứng chưa xác nhận các gói vừa lập; hãy tải lại sau ít phút")
     bundles = {
-        _bundle_file_name(position): bundle(ledger, position) for position in {*plan.shown.values()}
+        _bundle_file_name(position): bundle(ledger, position)
+        for position in {*plan.bundle_by_event.values()}
     }
     index = "\r\n".join(_index(sections, plan)).encode("utf-8-sig")
-    return pack_zip({**bundles, "verify.py": single_file().encode(), INDEX: index})
+    return pack_zip({**bundles, "verify.py": standalone_verifier_source().encode(), INDEX: index})
 
 
 def _bundle_file_name(position: int) -> str:
@@ -129,11 +130,11 @@ def _index(sections: Sequence[ReportSection], plan: ProofPlan) -> Iterator[str]:
     """Yield the lines of the index, which name the bundle that proves each figure and event."""
 
     def where(position: int) -> str:
-        bundle_position = plan.shown.get(position)
+        bundle_position = plan.bundle_by_event.get(position)
         file = (
             _bundle_file_name(bundle_position)
             if bundle_position
-            else f"không gói nào chứng minh, vì {plan.why_outside}"
+            else f"không gói nào chứng minh, vì {plan.why_unprovable}"
         )
         return f"sự kiện số {position} | {file}"
 

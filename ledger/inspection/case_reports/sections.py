@@ -1,7 +1,8 @@
 """Gather the content of an inspection report: one section for each matter of the case.
 
-A matter is a pinned signal, score or event. Its section lists the cited events and the figures
-(numbers), each with its source: an event, the regulation, or a computation.
+A matter is a signal (a suspicious pattern), a score or an event that an inspector has "pinned" to
+the case. Its section lists the cited events and the figures (numbers), each with its source: an
+event, the regulation (for a threshold, called a MARK), or a computation.
 """
 
 from collections.abc import Iterator
@@ -92,7 +93,7 @@ def _figures(matter: PinnedMatter) -> Iterator[SignalFigure]:
 
 def _figure_with_source(ledger: Ledger, figure: SignalFigure, names: NamesView) -> ReportedFigure:
     """Format a figure, citing its event only if the event contains exactly that number."""
-    name = names.within(figure.name)
+    name = names.replace_codes(figure.name)
     unit = names.get(figure.unit or "", "")
     event_numbers = (
         _numbers(ledger.journal.at(figure.position).facts.model_dump()) if figure.position else ()

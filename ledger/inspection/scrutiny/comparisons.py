@@ -12,14 +12,18 @@ from typing import NamedTuple
 from ledger.inspection.signals.changes import points_of
 from ledger.inspection.signals.lenient import cluster_cuts
 from ledger.inspection.signals.record import ClusterRecord, SeasonRecord
-from ledger.inspection.signals.uneven import PricedPaper, priced_papers, usual_prices
+from ledger.inspection.signals.uneven_deductions import (
+    PricedReprimand,
+    priced_reprimands,
+    usual_prices,
+)
 from ledger.rulebook.total_line import TOTAL_LINE
 
-_MUCH = 5
+_LARGE_CHANGE = 5
 """A grid cell is drawn dark if its change is at least this many points on a scale of 1000."""
 
 
-class ClusterCompared(NamedTuple):
+class ClusterComparison(NamedTuple):
     """How a cluster's reviewers treated its units: by the sum of each unit's judged changes."""
 
     code: str
@@ -27,11 +31,12 @@ class ClusterCompared(NamedTuple):
     """How many units are past their review; `lowered` and `raised` are among these."""
     lowered: int
     raised: int
-    head: Decimal | None
+    head_change: Decimal | None
     """The net judged change of the head's own unit; None if that unit has no self-score."""
-    others: tuple[Decimal, ...]
+    other_changes: tuple[Decimal, ...]
     """The net judged changes of all other units, ascending."""
     unexplained: int
+    """How many changes have neither a reason nor a document."""
 
 
 class ChangeCell(NamedTuple):
@@ -39,7 +44,7 @@ class ChangeCell(NamedTuple):
 
     points: Decimal
     positions: tuple[int, ...]
-    is_much: bool
+    is_large: bool
     is_explained: bool
 
 
@@ -51,18 +56,18 @@ class ChangeRow(NamedTuple):
     cells: Mapping[str, ChangeCell]
 
 
-class PaperCharged(NamedTuple):
+class ReprimandCharge(NamedTuple):
     """A unit's reprimand, with the lower and upper bound of the points that it costs.
 
     `is_unusual` is true if that is not the usual deduction, or it was deducted twice.
     """
 
-    priced: PricedPaper
+    priced: PricedReprimand
     cost: tuple[Decimal, Decimal]
     is_unusual: bool
 
 
-def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
+def compare_clusters(record: SeasonRecord) -> list[ClusterComparison]:
     """Return the clusters with self-scores, first those that lowered the smallest share."""
     rows = []
     for cuts in cluster_cuts(record):
@@ -70,14 +75,18 @@ def clusters_compared(record: SeasonRecord) -> list[ClusterCompared]:
         units = cluster.units.values()
         if not units:
             continue
-        row = ClusterCompared(
+        row = ClusterComparison(
             code=cluster.code,
             reviewed=len(cuts.reviewed),
-            lowered=cuts.cut,
-            raised=sum(unit.net > 0 for unit in cuts.reviewed),
-            head=next((unit.net for unit in units if unit.code == cluster.head), None),
-            others=tuple(sorted(unit.net for unit in units if unit.code != cluster.head)),
-            unexplained=sum(not change.explained for unit in units for change in unit.changes),
+            lowered=cuts.lowered_count,
+            raised=sum(unit.net_change > 0 for unit in cuts.reviewed),
+            head_change=next(
+                (unit.net_change for unit in units if unit.code == cluster.head), None
+            ),
+            other_changes=tuple(
+                sorted(unit.net_change for unit in units if unit.code != cluster.head)
+            ),
+            unexplained=sum(not change.is_explained for unit in units for change in unit.changes),
         )
         rows.append(row)
     return sorted(rows, key=lambda row: (not row.reviewed, row.lowered / (row.reviewed or 1)))
@@ -98,18 +107,20 @@ def change_grid(cluster: ClusterRecord) -> list[ChangeRow]:
                     cells[unit.code] = ChangeCell(
                         points,
                         tuple(change.position for change in changes),
-                        abs(points) >= unit.on_scale(_MUCH),
-                        all(change.explained for change in changes),
+                        abs(points) >= unit.on_scale(_LARGE_CHANGE),
+                        all(change.is_explained for change in changes),
                     )
     return [ChangeRow(code, name, cells) for (code, name), cells in rows.items() if cells]
 
 
-def papers_charged(record: SeasonRecord) -> list[PaperCharged]:
+def reprimand_charges(record: SeasonRecord) -> list[ReprimandCharge]:
     """Return each reprimand of each unit with what it cost, the unusual ones first."""
-    rows, prices = [], usual_prices(record.units.values())
-    for pricing in (
-        paper for cluster in record.clusters.values() for paper in priced_papers(cluster, prices)
-    ):
-        is_twice = bool(pricing.paper.deductions[1:])
-        rows.append(PaperCharged(pricing, pricing.paper.held, pricing.is_uneven or is_twice))
+    prices = usual_prices(record.units.values())
+    rows = []
+    for cluster in record.clusters.values():
+        for pricing in priced_reprimands(cluster, prices):
+            is_twice = len(pricing.paper.deductions) > 1
+            rows.append(
+                ReprimandCharge(pricing, pricing.paper.cost_bounds, pricing.is_uneven or is_twice)
+            )
     return sorted(rows, key=lambda row: (not row.is_unusual, -row.cost[1]))

@@ -6,7 +6,7 @@ thing form a matter, as do two signals on one unit that lead to the same what-if
 the CLI and case files share this list. It judges nothing anew; routes and feeds keep every
 result.
 
-Strong overrides come first, because they often remove the signal that would have stood there.
+Suspicious ("strong") overrides come first, because they often remove the evidence for a signal.
 Then comes what changes an award or breaks a rule on awards or scores, what crosses a threshold,
 other strong signals, and routine review. The rest is only counted, in "folds" that a filter
 opens. Listing only what changes an award missed four in five planted cases, such as copied
@@ -24,9 +24,9 @@ from typing import Any, Literal, NamedTuple
 from ledger.aggregates.award import Award, AwardCancelled
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
-from ledger.inspection.scrutiny.same_matters import SIGNAL_OF, tells
+from ledger.inspection.scrutiny.duplicates import SIGNAL_OF, reports_same_matter
 from ledger.inspection.signals.grants import award_as_recorded
-from ledger.inspection.signals.overriding import is_harmless, is_strong
+from ledger.inspection.signals.override_signals import is_harmless, is_strong
 from ledger.inspection.signals.overturned import OVERTURNED
 from ledger.inspection.signals.postdated import POSTDATED
 from ledger.inspection.signals.query import SignalsView, read_record, signals
@@ -52,14 +52,19 @@ from ledger.questions.awarding.award_state import state_pairs
 from ledger.questions.awarding.effect_table import EffectTable, effect_table
 from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.organising.season_streams import streams_of
-from ledger.questions.supposing.foreseen import unit_of
+from ledger.questions.supposing.previews import unit_of
 from ledger.questions.working_year.calendar import (
     DutyFinding,
     Findings,
-    borne_out,
     findings_of_season,
+    substantive_findings,
 )
-from ledger.questions.working_year.harm import by_harm, kind_of, topic_name, topic_of
+from ledger.questions.working_year.finding_severity import (
+    kind_of,
+    sorted_by_harm,
+    topic_name,
+    topic_of,
+)
 from ledger.rulebook.regulation import Regulation
 
 RemarkSource = Literal["finding", "cancellation", "override", "signal"]
@@ -71,9 +76,10 @@ TAGS = {
     "signal": "Khác thường",
 }
 """The labels of remarks, which are the page's filters too."""
-CURED, UNRECORDED = "Đã khắc phục", TAGS["absence"]
+CURED, UNRECORDED = "Đã khắc phục", TAGS["absence"]  # "remedied", "not recorded"
+_LISTED = ""
 FOLDS = ("other", "minor", "late")
-"""The collapsed groups in which unlisted matters are counted; a listed one has the fold ""."""
+"""The collapsed groups in which unlisted matters are counted; the others have `_LISTED`."""
 _CANCELLED = both("Hủy quyết định tặng", "Award cancelled")
 _LAST = len(STAKES)
 """Sorts a remark after the signals on the same award."""
@@ -99,8 +105,9 @@ class CheckRemark:
     events: Sequence[AnyRecorded]
     tag: str = ""
     order: tuple[object, ...] = (UNLISTED,)
-    """Comparable with `SignalView.order`."""
-    held: EffectTable | None = None
+    """(Part of the list, the award's rank from 0, whether it is weak, index in `STAKES`).
+    Comparable with `SignalView.order`."""
+    award_at_risk: EffectTable | None = None
     """For an unapplied reprimand, the state of its unit, if that holds or leads for an award."""
 
     @property
@@ -109,9 +116,9 @@ class CheckRemark:
         return "absence" if self.tag == UNRECORDED else self.source
 
     @property
-    def place(self) -> tuple[object, ...]:
+    def sort_key(self) -> tuple[object, ...]:
         """The key that sorts remarks: the listed ones in order, then fold by fold."""
-        return ("", *FOLDS).index(self.fold), self.order
+        return (_LISTED, *FOLDS).index(self.fold), self.order
 
 
 @dataclass(frozen=True, eq=False)
@@ -121,16 +128,18 @@ class SeasonMatter:
     season: str
     cluster: str
     remarks: Sequence[CheckRemark]
-    scored: Collection[str] = ()
-    """The cluster's units that have a page."""
+    scored_units: Collection[str] = ()
+    """The cluster's units that have a self-score."""
 
-    def of(self, source: RemarkSource) -> list[Any]:
+    def results_from(self, source: RemarkSource) -> list[Any]:
         """Return the original results (`item`) of its remarks from one source."""
         return [remark.item for remark in self.remarks if remark.source == source]
 
     def concerns(self, cluster: str) -> bool:
         """Return whether it is about a cluster; an override can be about several."""
-        return cluster == self.cluster or any(cluster in o.clusters for o in self.of("override"))
+        return cluster == self.cluster or any(
+            cluster in override.clusters for override in self.results_from("override")
+        )
 
     @cached_property
     def labels(self) -> Collection[str]:
@@ -148,7 +157,7 @@ class SeasonMatter:
         return [*dict.fromkeys(unit for remark in remarks for unit in remark.units)]
 
     @property
-    def part(self) -> str:
+    def fold(self) -> str:
         """The fold in which it is counted; empty if it is listed."""
         return self.remarks[0].fold
 
@@ -160,7 +169,7 @@ class SeasonMatter:
         """
         cuts = (r for r in self.remarks if OVERTURNED.code in r.kinds)
         supposing = (r for r in self.remarks if r.source == "signal" and r.item.scenario)
-        return next((r for r in (*cuts, *supposing) if r.fold == self.part), self.remarks[0])
+        return next((r for r in (*cuts, *supposing) if r.fold == self.fold), self.remarks[0])
 
     @property
     def days(self) -> Sequence[date]:
@@ -176,7 +185,7 @@ class SeasonMatter:
         item = self.lead.item
         match self.lead.source:
             case "cancellation":
-                award = award_as_recorded(item.facts.said, item.facts.level)
+                award = award_as_recorded(item.facts.display_names, item.facts.level)
                 return phrase("Hủy quyết định tặng {award}, ngày {day}.", award=award, day=item.on)
             case "finding":
                 says: str = item.as_unknown or item.says
@@ -191,7 +200,12 @@ class SeasonMatter:
         if self.lead.source == "signal" and signal.table:
             return signal.supposes, signal.table
         return next(
-            ((both("Kết quả xét", "Its outcome"), r.held) for r in self.remarks if r.held), None
+            (
+                (both("Kết quả xét", "Its outcome"), remark.award_at_risk)
+                for remark in self.remarks
+                if remark.award_at_risk
+            ),
+            None,
         )
 
     def effect_line(self, names: Mapping[str, str]) -> str:
@@ -227,10 +241,10 @@ class SeasonMatter:
         bodies = {
             event.whose for event in events if event.whose and event.facts.nature != "DERIVED"
         }
-        return bodies | {override.by.body for override in self.of("override")}
+        return bodies | {override.by.body for override in self.results_from("override")}
 
 
-class CheckAnswers(NamedTuple):
+class CheckResults(NamedTuple):
     """The results of the checks on a season or on one cluster, before they are grouped."""
 
     record: SeasonRecord
@@ -242,7 +256,7 @@ class CheckAnswers(NamedTuple):
 class SeasonMatters(NamedTuple):
     """A season's matters in order, with the answers that they come from."""
 
-    read: Reckoning
+    reckoning: Reckoning
     signals: SignalsView
     findings: Findings
     clusters: Collection[str]
@@ -250,7 +264,7 @@ class SeasonMatters(NamedTuple):
 
     def listed(self, cluster: str | None = None) -> list[SeasonMatter]:
         """Return the matters that are not folded away, optionally only those of one cluster."""
-        return [m for m in self.matters if not m.part and (not cluster or m.concerns(cluster))]
+        return [m for m in self.matters if not m.fold and (not cluster or m.concerns(cluster))]
 
 
 def season_matters(
@@ -265,9 +279,9 @@ def season_matters(
     signal_list = signals(ledger, season, as_of=as_of, valid_on=valid_on)
     finding_list = findings_of_season(ledger, season, as_of=as_of, valid_on=valid_on)
     reckoning = ledger.reckoning(Cut(signal_list.as_of.position, valid_on))
-    checks = CheckAnswers(
+    checks = CheckResults(
         read_record(ledger, reckoning, season, None),
-        finding_list.findings if whole else borne_out(finding_list.findings),
+        finding_list.findings if whole else substantive_findings(finding_list.findings),
         signal_list.signals,
         changes_in(reckoning, season)[::-1],
     )
@@ -277,8 +291,8 @@ def season_matters(
     )
 
 
-def matters_said(left: int, closed_count: int = 0) -> str:
-    """Return as a heading how many matters are left on the list, and how many were concluded."""
+def matters_heading(left: int, closed_count: int = 0) -> str:
+    """Return a heading that counts the matters left or, if none are, the concluded ones."""
     if left:
         return phrase("{count} việc cần xem", count=both(viet_integer(left), str(left)))
     return (
@@ -288,29 +302,32 @@ def matters_said(left: int, closed_count: int = 0) -> str:
     )
 
 
-def matters_of(ledger: Ledger, reckoning: Reckoning, checks: CheckAnswers) -> list[SeasonMatter]:
-    """Return the matters in order. Only clusters whose answers have changed are grouped again."""
+def matters_of(ledger: Ledger, reckoning: Reckoning, checks: CheckResults) -> list[SeasonMatter]:
+    """Return the matters in order; only clusters whose inputs changed are grouped again."""
     record = checks.record
     by_cluster: dict[str, list[object]] = defaultdict(list, {code: [] for code in record.clusters})
     for signal in checks.signals:
-        by_cluster[signal.cluster] += [] if signal.unrecorded else [signal]
+        items = by_cluster[signal.cluster]
+        if not signal.unrecorded:
+            items.append(signal)
     for finding in (f for f in checks.findings if not f.is_unrecorded_step):
         by_cluster[finding.cluster or ""].append(finding)
+    # An override is filed under the cluster of its own signal, or else under its first cluster.
+    # The cluster "" collects what belongs to no single one.
     homes = {signal.key: signal.cluster for signal in checks.signals}
     for override in checks.overrides:
-        home = (
-            next(iter(override.clusters), "") if override.units or not override.clusters[1:] else ""
-        )
-        by_cluster[homes.get(f"OVERRIDE~{override.event.position}", home)].append(override)
+        is_local = override.units or len(override.clusters) <= 1
+        first_cluster = next(iter(override.clusters), "") if is_local else ""
+        by_cluster[homes.get(_signal_key(override), first_cluster)].append(override)
     matters: list[SeasonMatter] = []
     for cluster, items in by_cluster.items():
         events = _cluster_events(reckoning, record.season, cluster)
-        matters += ledger.kept.cached_result(
+        matters += ledger.cache.cached_result(
             ("matters", record.season, cluster, len(record.clusters)),
             partial(_cluster_matters, reckoning, record, cluster, items, events),
             source=(len(events), record.on, reckoning.valid_on, items),
         )
-    return sorted(matters, key=lambda matter: matter.remarks[0].place)
+    return sorted(matters, key=lambda matter: matter.remarks[0].sort_key)
 
 
 def _cluster_matters(
@@ -325,45 +342,65 @@ def _cluster_matters(
     rules = (
         home.rules
         if home
-        else reckoning.regulations.of(reckoning.state(Season, record.season), record.on)
+        else reckoning.regulations.for_season(reckoning.state(Season, record.season), record.on)
     )
     own_signals = [item for item in items if isinstance(item, SignalView)]
     groups: dict[object, list[CheckRemark]] = defaultdict(list)
     group_of = {signal.key: _group_of(signal, own_signals) for signal in own_signals}
     for signal in own_signals:
         groups[group_of[signal.key]].append(_signal_remark(signal, events))
-    strong = {
-        position: signal
-        for signal in reversed(own_signals)
-        if signal.strength == "STRONG"
-        for position in signal.positions
-    }
-    by_key = {signal.key: signal for signal in own_signals}
-    for override in (item for item in items if isinstance(item, Override)):
+    overrides = (item for item in items if isinstance(item, Override))
+    for override, covering_signal in _with_covering_signals(overrides, own_signals):
         remark = override_remark(reckoning, override, record.on)
-        citing = filter(None, (strong.get(link.event.position) for link in override.links))
-        covering_signal = by_key.get(f"OVERRIDE~{override.event.position}") or next(citing, None)
         groups[group_of[covering_signal.key] if covering_signal else remark].append(remark)
-    for finding in by_harm(item for item in items if isinstance(item, DutyFinding)):
+    for finding in sorted_by_harm(item for item in items if isinstance(item, DutyFinding)):
         remark = _finding_remark(finding, events, own_signals, rules)
         matching_groups = (
             group_of[signal.key]
             for signal in own_signals
-            if signal.listed and tells(signal, finding, remark.units)
+            if signal.listed and reports_same_matter(signal, finding, remark.units)
         )
-        is_of_award = remark.units and not remark.fold and remark.order[1] != NO_AWARD
-        own_group = (remark.units[0], "award", remark.order[1]) if is_of_award else remark
-        if home and finding.finding == "UNAPPLIED_REPRIMAND" and not remark.fold:
+        fallback_group = _group_without_signal(remark)
+        if home and finding.finding == "UNAPPLIED_REPRIMAND" and remark.fold == _LISTED:
             remark = _with_award_held(remark, home)
-        groups[next(matching_groups, own_group)].append(remark)
+        groups[next(matching_groups, fallback_group)].append(remark)
     for award in [home.result.units[unit].award for unit in home.members] if home else ():
         groups |= {remark: [remark] for remark in _cancellations(award, rules)}
     scored_units = {*home.units} if home else ()
-    place = attrgetter("place")
+    by_importance = attrgetter("sort_key")
     return [
-        SeasonMatter(record.season, cluster, sorted(remarks, key=place), scored_units)
+        SeasonMatter(record.season, cluster, sorted(remarks, key=by_importance), scored_units)
         for remarks in groups.values()
     ]
+
+
+def _signal_key(override: Override) -> str:
+    """Return the key of the signal that reports an override, if one does."""
+    return f"OVERRIDE~{override.event.position}"
+
+
+def _with_covering_signals(
+    overrides: Iterable[Override], cluster_signals: Sequence[SignalView]
+) -> Iterator[tuple[Override, SignalView | None]]:
+    """Pair each override with its own signal, or else a strong one that cites one of its events."""
+    by_key = {signal.key: signal for signal in cluster_signals}
+    strong_by_position = {
+        position: signal
+        for signal in reversed(cluster_signals)  # so that the first signal wins
+        if signal.strength == "STRONG"
+        for position in signal.positions
+    }
+    for override in overrides:
+        citing = (strong_by_position.get(link.event.position) for link in override.links)
+        yield override, by_key.get(_signal_key(override)) or next(filter(None, citing), None)
+
+
+def _group_without_signal(remark: CheckRemark) -> object:
+    """Return the key of a finding's matter; listed findings on one unit and award share it."""
+    _, award_rank, *_ = remark.order
+    if remark.units and remark.fold == _LISTED and award_rank != NO_AWARD:
+        return remark.units[0], "award", award_rank
+    return remark
 
 
 def _group_of(signal: SignalView, cluster_signals: Iterable[SignalView]) -> object:
@@ -373,19 +410,19 @@ def _group_of(signal: SignalView, cluster_signals: Iterable[SignalView]) -> obje
     for cut in cluster_signals if signal.signal in _SIGNALS_OF_A_CUT else ():
         if cut.signal == OVERTURNED.code and {*cut.positions} & {*signal.positions}:
             return cut.key
-    return signal.outcome
+    return signal.grouping_key
 
 
 def _with_award_held(remark: CheckRemark, record: ClusterRecord) -> CheckRemark:
     """Re-rank a remark by the highest award that its unit holds or has a quota slot for."""
-    result = record.result.as_asked
+    result = record.result.as_requested  # no slots are filled for awards that nobody requested
     pairs = state_pairs(result, result, remark.units)
-    state = pairs[0].before
+    state = pairs[0].before  # the result is paired with itself, so both sides are the present
     if not (awards := (*state.granted, *(state.places or ()), *state.tied)):
         return remark
     rank = min(rank_of(record.rules, award) for award in awards)
     order = (MOVES_AWARD, rank, False, _LAST)
-    return replace(remark, order=order, held=effect_table(pairs, record.rules))
+    return replace(remark, order=order, award_at_risk=effect_table(pairs, record.rules))
 
 
 def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
@@ -394,8 +431,9 @@ def _cancellations(award: Award, rules: Regulation) -> Iterator[CheckRemark]:
     for level, decision in award.decisions.items():
         if decision.cancelled and (event := last.get(level)):
             yield CheckRemark(
-                "cancellation", event, "", ["cancellations"], _CANCELLED, [award.code(2)],
-                [event], order=(MOVES_AWARD, rank_of(rules, level), True, _LAST),
+                "cancellation", item=event, fold=_LISTED, kinds=["cancellations"], title=_CANCELLED,
+                units=[Award.part(award.stream, "unit")], events=[event],
+                order=(MOVES_AWARD, rank_of(rules, level), True, _LAST),
             )  # fmt: skip
 
 
@@ -412,7 +450,10 @@ def _signal_remark(signal: SignalView, events: _Events) -> CheckRemark:
     """Wrap a signal as a remark, and choose whether it is listed or folded away."""
     is_usual = signal.routine and signal.signal == POSTDATED.code
     changes_nothing = signal.stake == "NONE" and signal.at_stake
-    fold = "minor" if is_usual else "" if signal.listed else "minor" if changes_nothing else "other"
+    if signal.listed and not is_usual:
+        fold = _LISTED
+    else:
+        fold = "minor" if is_usual or changes_nothing else "other"
     return CheckRemark(
         "signal", signal, fold, [signal.signal], signal.title, signal.units,
         [events[position] for position in signal.positions if position in events],
@@ -426,46 +467,59 @@ def _finding_remark(
     """Wrap a finding as a remark, and choose its fold, units and rank."""
     kind = kind_of(finding)
     topic = topic_of(finding)
-    fold = "late" if kind.code == "DEADLINES" else "minor"
-    if (finding.serious or kind.code == "PAPERS") and not finding.cured_on and fold != "late":
-        fold = ""
-    # Different duties cite the one event that set their days.
-    cited_events = [
-        events[position] for position in finding.positions if position in events and fold != "late"
-    ]
-    units = [finding.unit] if finding.unit else [*{*filter(None, map(unit_of, cited_events))}]
-    if units[1:] or (cited_events and finding.finding == "OVER_QUOTA"):
-        # It is the cluster's, unless a signal says the same of one unit.
-        equivalents = (s for s in cluster_signals if s.signal == SIGNAL_OF.get(finding.finding))
-        units = [s.units[0] for s in equivalents if cited_events[-1].position in s.positions][:1]
+    if kind.code == "DEADLINES":
+        fold = "late"
+    elif (finding.serious or kind.code == "PAPERS") and not finding.cured_on:
+        fold = _LISTED
+    else:
+        fold = "minor"
+    # A missed deadline gets no events: unrelated duties all cite the event that set their dates.
+    positions = () if fold == "late" else finding.positions
+    cited_events = [events[position] for position in positions if position in events]
+    units = _finding_units(finding, cited_events, cluster_signals)
     tag = UNRECORDED if finding.is_absence else ""
-    levels = (vars(r.facts).get("level") for r in cited_events if Award.owns(r.stream))
-    rank = min((rank_of(rules, level) for level in levels), default=NO_AWARD)
+    awards = (vars(event.facts).get("level") for event in cited_events if Award.owns(event.stream))
+    rank = min((rank_of(rules, award) for award in awards), default=NO_AWARD)
     # That a step is not recorded, or a signature fails, is not yet a breach.
-    part = MOVES_AWARD if finding.serious and not finding.is_absence else ONLY_STRONG
+    list_part = MOVES_AWARD if finding.serious and not finding.is_absence else ONLY_STRONG
     return CheckRemark(
-        "finding", finding, fold, (topic, finding.finding, kind.code), topic_name(topic) or "",
-        units, cited_events, tag=CURED if finding.cured_on else tag,
-        order=(UNLISTED if fold else part, rank, False, _LAST),
+        "finding", item=finding, fold=fold, kinds=(topic, finding.finding, kind.code),
+        title=topic_name(topic) or "", units=units, events=cited_events,
+        tag=CURED if finding.cured_on else tag,
+        order=(list_part if fold == _LISTED else UNLISTED, rank, False, _LAST),
     )  # fmt: skip
+
+
+def _finding_units(
+    finding: DutyFinding, cited_events: Sequence[AnyRecorded], cluster_signals: Iterable[SignalView]
+) -> list[str]:
+    """Return a finding's one unit; if it is cluster-wide, that of a matching signal, if any."""
+    units = [finding.unit] if finding.unit else [*{*filter(None, map(unit_of, cited_events))}]
+    is_cluster_wide = len(units) > 1 or (cited_events and finding.finding == "OVER_QUOTA")
+    if not is_cluster_wide:
+        return units
+    # A signal may report the same thing for a single unit.
+    equivalent_kind = SIGNAL_OF.get(finding.finding)
+    equivalents = (signal for signal in cluster_signals if signal.signal == equivalent_kind)
+    last_position = cited_events[-1].position
+    return [signal.units[0] for signal in equivalents if last_position in signal.positions][:1]
 
 
 def override_remark(reckoning: Reckoning, override: Override, on: date) -> CheckRemark:
     """Return the remark of an override or a plain correction."""
-    fold = (
-        "minor"
-        if is_harmless(reckoning, override, on) and not is_strong(reckoning, override, on)
-        else "other"
-    )
-    kind = "corrections" if fold == "minor" else "objected" if override.objections else "overrides"
-    tag = "Tự sửa sai" if override.is_plain else ""
+    if is_harmless(reckoning, override, on) and not is_strong(reckoning, override, on):
+        fold, kind = "minor", "corrections"
+    else:
+        fold = "other"
+        kind = "objected" if override.objections else "overrides"
+    tag = "Tự sửa sai" if override.is_plain else ""  # "corrected its own mistake"
     return CheckRemark(
         "override", override, fold, [kind], tag or TAGS["override"], override.units,
         [override.event], tag,
     )  # fmt: skip
 
 
-def entered_late(reckoning: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
+def backdated_cures(reckoning: Reckoning, matters: Sequence[SeasonMatter]) -> dict[int, date]:
     """Map the position of each backdated cure to the date on which it was recorded.
 
     A cure is an event that remedies a finding. It is included if it was recorded more than
@@ -474,10 +528,10 @@ def entered_late(reckoning: Reckoning, matters: Sequence[SeasonMatter]) -> dict[
     cures = {
         position: finding.cured_on
         for matter in matters
-        for finding in matter.of("finding")
+        for finding in matter.results_from("finding")
         for position in finding.cured_by
     }
-    events = reckoning.chosen(cures) if cures else ()
+    events = reckoning.events_at(cures) if cures else ()
     times = {
         event.position: event.first_recorded_at if carried_from(event) else event.recorded_at
         for event in events

@@ -1,6 +1,7 @@
 """The signal AGAINST_BALLOT: an award was granted although its ballot had too few votes.
 
-Only the last ballot of each voting body counts, and only awards that are still valid.
+A signal is a hint for inspectors. Only the last ballot of each voting body counts, and only awards
+that are still valid. `level` is an award's code, and `met` whether a ballot had enough votes.
 """
 
 from collections.abc import Iterator
@@ -21,10 +22,10 @@ AGAINST_BALLOT = SignalKind(
 )
 
 
-def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
+def against_ballot_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one strong signal for each such award, with its ballots, proposals and decision."""
     for grant in standing_grants(record):
-        level = grant.decided.facts.level
+        level = grant.decision.facts.level
         steps = [r for r in grant.history if getattr(r.facts, "level", None) == level]
         last_ballots = {r.facts.voters: r for r in steps if type(r.facts) is AwardBallotRecorded}
         if failed_ballots := [r for r in last_ballots.values() if not r.facts.met]:
@@ -42,7 +43,7 @@ def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
                 ),
             )
             proposals = (r for r in steps if type(r.facts) is AwardProposed)
-            yield AGAINST_BALLOT.seen(
+            yield AGAINST_BALLOT.signal(
                 phrase(
                     "{unit} được tặng {award} dù thiếu phiếu. {counts}",
                     unit=grant.name,
@@ -52,7 +53,7 @@ def against_ballot(record: ClusterRecord) -> Iterator[SignalView]:
                 cluster=grant.cluster,
                 units=[grant.unit],
                 about=[grant.unit, level],
-                positions=(r.position for r in (*failed_ballots, *proposals, grant.decided)),
+                positions=(r.position for r in (*failed_ballots, *proposals, grant.decision)),
                 strong=True,
                 stake=grant.stake(record.rules),
             )

@@ -1,7 +1,8 @@
 """The signal AWARD_AGAINST_RULES: a valid award or nomination that the rules did not allow.
 
-The rules are not evaluated again here. Each decision records the verdict that the rules gave at
-the time, and the quota findings say which units rank outside an award's limited slots.
+A signal is a pattern that an inspector should check. The rules are not evaluated again here. Each
+decision records the verdict that the rules gave at the time, and the quota findings say which
+units rank outside an award's limited slots ("places"). A "level" is an award's code.
 """
 
 from collections.abc import Iterator
@@ -18,8 +19,8 @@ from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded
-from ledger.questions.awarding.nominations import dropped_in
-from ledger.questions.quotations import verdict_quoted
+from ledger.questions.awarding.ended_nominations import ended_nominations
+from ledger.questions.quotations import quote_verdict
 from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
 from ledger.rulebook.placing import depends_on_cluster
 from ledger.rulebook.regulation import Regulation
@@ -32,7 +33,7 @@ AWARD_AGAINST_RULES = SignalKind(
 )
 
 
-def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
+def award_against_rules_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one strong signal for each such award, and each such nomination that is undecided."""
     yield from _nomination_signals(record)
     grants = [*standing_grants(record)]
@@ -43,14 +44,15 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
     )
     outside = {finding.positions[0] for finding in findings if finding.code == "OUTSIDE_PLACES"}
     for grant in grants:
-        decision = grant.decided.facts
-        if decision.against_rules and not is_lowered_twice(record.dossier, grant.decided):
+        decision = grant.decision.facts
+        # A recorded verdict is ignored if it objects only because it downgraded the award twice.
+        if decision.against_rules and not is_lowered_twice(record.dossier, grant.decision):
             reason = _verdict_then(decision)
         elif any(r.position in outside and r.facts.level == decision.level for r in grant.history):
             reason = phrase("theo thứ hạng hiện có, đơn vị ở ngoài số suất")
         else:
             continue
-        yield AWARD_AGAINST_RULES.seen(
+        yield AWARD_AGAINST_RULES.signal(
             phrase(
                 "{unit} được tặng {award} theo {document}; {why}.",
                 unit=grant.name,
@@ -61,7 +63,7 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
             cluster=grant.cluster,
             units=[grant.unit],
             about=[grant.unit, decision.level],
-            positions=[grant.decided.position],
+            positions=[grant.decision.position],
             strong=True,
             stake=grant.stake(record.rules),
             figures=grant.figures(),
@@ -69,7 +71,7 @@ def award_against_rules(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _verdict_then(step: AwardDecided | AwardNominated) -> str:
-    verdict = verdict_quoted(step.verdict, step.said)
+    verdict = quote_verdict(step.verdict, step.display_names)
     return phrase("xét theo quy định khi đó: {verdict}", verdict=verdict)
 
 
@@ -77,35 +79,35 @@ def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield signals for nominations against the rules' verdict, or made with the quota full."""
     standing = [*nominations(record)]
     units = record.result.units
-    dropped_places = dropped_in(record.result)
-    live = (
-        (event, unit)
-        for event, unit in standing
-        if (unit.code, event.facts.level) not in dropped_places
-    )
+    ended_unit_levels = ended_nominations(record.result)
     slot_holders = [
-        event for event, unit in live if units[unit.code].award.stages_in_quota(event.facts.level)
+        event
+        for event, unit in standing
+        if (unit.code, event.facts.level) not in ended_unit_levels
+        and units[unit.code].award.stages_in_quota(event.facts.level)  # empty if it uses no slot
     ]
     for event, unit in standing:
-        level, rule = event.facts.level, record.rules.award(event.facts.level)
+        level = event.facts.level
+        rule = record.rules.award(level)
         slots = record.result.quotas.get(level, rule.places) if rule else None
-        before = sum(
+        slots_taken = sum(
             other.facts.level == level and other.order < event.order for other in slot_holders
         )
         reasons = []
         if event.facts.against_rules:
             reasons.append(_verdict_then(event.facts))
-        if slots is not None and before >= slots and event in slot_holders:
+        was_quota_full = slots is not None and slots_taken >= slots
+        if was_quota_full and event in slot_holders:
             reasons.append(
                 phrase(
                     "cụm, khối có {number} suất và đã suy tôn {before} đơn vị khác",
                     number=slots,
-                    before=before,
+                    before=slots_taken,
                 )
             )
         if reasons and not _is_decided_since(event, units[unit.code].award, record.rules):
-            name = award_as_recorded(event.facts.said, level)
-            yield AWARD_AGAINST_RULES.seen(
+            name = award_as_recorded(event.facts.display_names, level)
+            yield AWARD_AGAINST_RULES.signal(
                 phrase(
                     "{unit} được suy tôn {award}; {why}.",
                     unit=unit.name,

@@ -1,12 +1,16 @@
 """The signal BACKDATED: points changed after a result was notified, but dated before that.
 
+A signal points inspectors to suspicious scoring. Example: a unit is notified of its result on
+10 December, and afterwards an adjustment dated 5 December is recorded. Changes that were wholly
+taken back are ignored. The "stake" is what the other points decide: an award, a rank or nothing.
+
 Only the order of journal positions counts, never the delay until recording: in a season that is
 entered afterwards, every event is late.
 """
 
 from collections.abc import Iterator, Sequence
 
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.changes import ScoreChange
 from ledger.inspection.signals.record import ClusterRecord
@@ -24,15 +28,15 @@ BACKDATED = SignalKind(
 
 
 def backdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
-    """Yield one signal for each unit with such changes.
+    """Yield one signal for each unit of a cluster that has such changes.
 
-    It is strong if they decide an award, unless only somebody's later change made them decide it.
+    It is strong if they decide an award, unless they do so only because of a later change.
     """
     for unit in record.units.values():
         if (notice := unit.notice) is None:
             continue
         late = (c for c in unit.changes if c.position > notice.position and c.on < notice.on)
-        changes, points = unit.lasting(
+        changes, points = unit.unreversed(
             [c for c in late if not _was_notified(record, c.event, notice)]
         )
         if not changes:
@@ -40,12 +44,12 @@ def backdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
         stake = record.stakes.of_changes(unit, changes)
         days = sorted({change.on for change in changes})
         day_range = phrase(
-            "{first} đến {last}" if days[1:] else "{first}", first=days[0], last=days[-1]
+            "{first} đến {last}" if len(days) > 1 else "{first}", first=days[0], last=days[-1]
         )
         timing = phrase("đề ngày {days} nhưng được ghi vào sổ", days=day_range)
         if all(has_day_of_document(change.event) for change in changes):
             timing = phrase("theo văn bản ngày {days} được ghi muộn,", days=day_range)
-        yield BACKDATED.seen(
+        yield BACKDATED.signal(
             phrase(
                 "Thay đổi {points} điểm của {unit} {entered} sau thông báo kết quả ngày {day}.",
                 points=signed_change(points),
@@ -66,15 +70,19 @@ def backdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
 def _became_decisive_later(
     record: ClusterRecord, unit: str, changes: Sequence[ScoreChange]
 ) -> bool:
-    """Return whether `changes` altered no unit's outcome, but later points altered `unit`'s."""
+    """Return whether `changes` altered no unit's outcome, but later points altered `unit`'s.
+
+    An outcome is the awards that a unit may get or got. A step is a command in its history, and
+    has a `corrector` if it corrected an earlier entry.
+    """
     positions = {change.position for change in changes}
     is_overtaken = False
     for history in record.outcomes.values():
-        for step in (step for step in history.steps if step.moved):
-            if not step.corrector and positions & {*map(record.present, step.events)}:
+        for step in (step for step in history.steps if step.changed_outcome):
+            if not step.corrector and positions & {*map(record.current_position, step.events)}:
                 return False
             if history.unit == unit and step.position > max(positions):
-                sets_points = any(lines_set(event.facts) for event in step.events)
+                sets_points = any(line_movements(event.facts) for event in step.events)
                 is_overtaken |= sets_points or step.corrector is not None
     return is_overtaken
 
@@ -85,6 +93,6 @@ def _was_notified(record: ClusterRecord, change: AnyRecorded, notice: AnyRecorde
     valid_at_notice = standing([event for event in history if event.position < notice.position])
     void = voided(history)
     return any(
-        event.position in void and [*lines_set(event.facts)] == [*lines_set(change.facts)]
+        event.position in void and [*line_movements(event.facts)] == [*line_movements(change.facts)]
         for event in valid_at_notice
     )

@@ -1,26 +1,32 @@
 """Run every kind of signal (a computed hint for inspectors), and drop duplicates.
 
-To add a kind, write a module with a function of a `ClusterRecord`, and add it to `FINDERS`.
-Kinds that need more data, such as those that compare clusters, are called by name below.
-`@reckoned` caches a function of a `Reckoning`, the journal at a point in time.
+To add a kind, write a module with a function of a `ClusterRecord` (the scoring history of one
+cluster of competing units), and add it to `FINDERS`. Kinds that need more data, such as those that
+compare clusters, are called by name below. `@reckoned` caches a function of a `Reckoning`, the
+journal at a point in time. `Prices` are the points usually deducted for each kind of reprimand.
+
+Duplicates arise from CROSSED, the general signal that a command changed which awards a unit may
+get: a more specific signal often cites the same events. One such is BACKDATED: points changed after
+a result was notified, but were dated before that.
 """
 
 from collections.abc import Callable, Container, Iterable, Sequence
 from datetime import date
 
-from ledger.inspection.signals.against_ballot import against_ballot
-from ledger.inspection.signals.award_against_rules import award_against_rules
-from ledger.inspection.signals.award_moved import award_moved
+from ledger.inspection.signals.against_ballot import against_ballot_signals
+from ledger.inspection.signals.award_against_rules import award_against_rules_signals
+from ledger.inspection.signals.award_moved import award_moved_signals
 from ledger.inspection.signals.backdated import backdated_signals
 from ledger.inspection.signals.contradicted import contradicted_signals
 from ledger.inspection.signals.copied import copied_signals
 from ledger.inspection.signals.crossed import crossed_signals
-from ledger.inspection.signals.interested_vote import interested_vote
-from ledger.inspection.signals.lenient import lenient
+from ledger.inspection.signals.deducted_twice import deducted_twice_signals
+from ledger.inspection.signals.interested_vote import interested_vote_signals
+from ledger.inspection.signals.lenient import lenient_signals
 from ledger.inspection.signals.overturned import overturned_signals
-from ledger.inspection.signals.own_cluster import own_cluster
-from ledger.inspection.signals.own_unit import own_unit
-from ledger.inspection.signals.passed_over import passed_over
+from ledger.inspection.signals.own_cluster import own_cluster_signals
+from ledger.inspection.signals.own_unit import own_unit_signals
+from ledger.inspection.signals.passed_over import passed_over_signals
 from ledger.inspection.signals.postdated import postdated_signals
 from ledger.inspection.signals.record import (
     ClusterRecord,
@@ -28,21 +34,20 @@ from ledger.inspection.signals.record import (
     cluster_record,
     season_record,
 )
-from ledger.inspection.signals.rival import rival
-from ledger.inspection.signals.same_file import same_file
-from ledger.inspection.signals.self_scores import sent_scores
-from ledger.inspection.signals.signed_late import signed_late
-from ledger.inspection.signals.twice import twice
-from ledger.inspection.signals.uneven import Prices, uneven, usual_prices
+from ledger.inspection.signals.rival import rival_signals
+from ledger.inspection.signals.same_file import same_file_signals
+from ledger.inspection.signals.self_scores import comparable_self_scores
+from ledger.inspection.signals.signed_late import signed_late_signals
+from ledger.inspection.signals.uneven_deductions import Prices, uneven_signals, usual_prices
 from ledger.inspection.signals.unexplained import unexplained_signals
 from ledger.inspection.signals.view import SignalView
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.questions.inspecting.signatures import CitedPdf
 
 FINDERS: tuple[Callable[[ClusterRecord], Iterable[SignalView]], ...] = (
-    own_unit, rival, unexplained_signals, backdated_signals, twice, contradicted_signals,
-    award_against_rules,
-    against_ballot, award_moved, own_cluster, passed_over, postdated_signals, overturned_signals,
+    own_unit_signals, rival_signals, unexplained_signals, backdated_signals, deducted_twice_signals,
+    contradicted_signals, award_against_rules_signals, against_ballot_signals, award_moved_signals,
+    own_cluster_signals, passed_over_signals, postdated_signals, overturned_signals,
 )  # fmt: skip
 
 
@@ -51,8 +56,8 @@ def signals_in(
 ) -> tuple[SignalView, ...]:
     """Return the signals of some clusters and between them, in no order."""
     signals = _season_signals(reckoning, record.season, (*record.clusters,), record.on)
-    late = {position for cluster in record.clusters.values() for position in cluster.late}
-    return _without_repeats((*signals, *signed_late(record, pdfs)), late)
+    late = {position for cluster in record.clusters.values() for position in cluster.late_positions}
+    return _without_repeats((*signals, *signed_late_signals(record, pdfs)), late)
 
 
 def signals_within(reckoning: Reckoning, record: ClusterRecord) -> tuple[SignalView, ...]:
@@ -62,7 +67,8 @@ def signals_within(reckoning: Reckoning, record: ClusterRecord) -> tuple[SignalV
         reckoning, season, record.code, on, usual_prices(record.units.values())
     )
     return _without_repeats(
-        (*local_signals, *_self_score_signals(reckoning, season, (record.code,), on)), record.late
+        (*local_signals, *_self_score_signals(reckoning, season, (record.code,), on)),
+        record.late_positions,
     )
 
 
@@ -79,7 +85,11 @@ def _season_signals(
         for code in clusters
         for signal in _cluster_signals(reckoning, season, code, on, prices)
     )
-    return [*local_signals, *_self_score_signals(reckoning, season, clusters, on), *lenient(record)]
+    return [
+        *local_signals,
+        *_self_score_signals(reckoning, season, clusters, on),
+        *lenient_signals(record),
+    ]
 
 
 @reckoned
@@ -90,8 +100,8 @@ def _cluster_signals(
     rivals_record = season_record(reckoning, season, on, record.names.keys() - record.members)
     return (
         *crossed_signals(record, prices, rivals_record.clusters.values()),
-        *uneven(record, prices),
-        *interested_vote(reckoning, record),
+        *uneven_signals(record, prices),
+        *interested_vote_signals(reckoning, record),
         *(signal for find in FINDERS for signal in find(record)),
     )
 
@@ -100,8 +110,10 @@ def _cluster_signals(
 def _self_score_signals(
     reckoning: Reckoning, season: str, clusters: tuple[str, ...], on: date
 ) -> tuple[SignalView, ...]:
-    scores = [score for code in clusters for score in sent_scores(reckoning, season, code, on)]
-    return *same_file(scores), *copied_signals(scores)
+    scores = [
+        score for code in clusters for score in comparable_self_scores(reckoning, season, code, on)
+    ]
+    return *same_file_signals(scores), *copied_signals(scores)
 
 
 def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tuple[SignalView, ...]:
@@ -130,7 +142,8 @@ def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tup
 
 
 def _weight(signal: SignalView) -> tuple[bool, bool]:
-    # BACKDATED has judged whether its late paper is to blame, so CROSSED must not say it again.
     """Return a key that orders signals by importance: strong first, then not routine."""
+    # With an award at stake, BACKDATED has already judged whether the late document is to blame.
+    # It then counts as strong, so that CROSSED does not report the same events again.
     is_judged = signal.signal == "BACKDATED" and signal.stake == "AWARD"
     return is_judged or signal.strength == "STRONG", not signal.routine

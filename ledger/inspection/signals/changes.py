@@ -1,8 +1,10 @@
 """Build `UnitRecord`: a unit's self-score, each later change, and what reprimands cost it.
 
-This is the per-unit input of the signals. A line is one criterion of the unit's scorecard
-(card), and a paper is a reprimand document, for which points are deducted. A reviewer may also
-state a figure for a whole group of criteria, without itemising it by criterion.
+This is the per-unit input of the signals, which point inspectors to suspicious scoring. A line is
+one criterion of the unit's scorecard (card), and a paper is a reprimand document, for which points
+are deducted. A `Posting` holds a line's points before and after an event, and the running total.
+A reviewer may also state points (a "figure") for a whole group of criteria, without itemising them.
+Itemising them later only moves points within the group, and must not count as a second change.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -22,7 +24,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import is_early, keeps_stated
+from ledger.aggregates.scorecard.movements import is_early_decision, is_self_score_restatement
 from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.inspection.signals.view import NO_POINTS, SignalFigure
 from ledger.kernel.actors import Role
@@ -32,32 +34,32 @@ from ledger.projections.cluster_result import MemberResult
 from ledger.projections.entry_keys import EntryKey
 from ledger.projections.reprimand_account import Account, DeductedBy
 from ledger.questions.answer import documents_of
-from ledger.questions.inspecting.corrected import first_acts, is_reasoned
+from ledger.questions.inspecting.corrections import has_given_reason, original_entry_key
 from ledger.questions.scoring.reprimand_states import Listed, accounts_on
 from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
-from ledger.rulebook.unitemised import above, codes_below, rest_of
+from ledger.rulebook.unitemised import codes_below, enclosing_groups, rest_of
 
 
 class ScoreChange(NamedTuple):
     """One event's change to one criterion; a first scoring is compared with the self-score.
 
-    `deduction`: it is for a valid reprimand. `judged`: it is the reviewer's own judgement,
-    neither for a reprimand nor its reversal. `prompted`: it was made at the meeting, or after
-    the unit's explanation or disagreement on the criterion. `late`: it is judged, unprompted,
-    and recorded after the result was first notified. `explained`: it has a reason, even an
-    erased one, or a document.
+    `is_deduction`: it is for a valid reprimand. `is_judged`: it is the reviewer's own judgement,
+    neither for a reprimand nor its reversal. `is_prompted`: it was made at the meeting, by the
+    council on a dispute, or after the unit's explanation or disagreement on the criterion.
+    `is_late`: it is judged, unprompted, and recorded after the result was first notified.
+    `is_explained`: it has a reason, even an erased one, or a document.
     """
 
     event: AnyRecorded
     criterion: str
     before: Decimal
     after: Decimal
-    deduction: bool
-    judged: bool
-    prompted: bool
-    late: bool
-    explained: bool
+    is_deduction: bool
+    is_judged: bool
+    is_prompted: bool
+    is_late: bool
+    is_explained: bool
 
     @property
     def position(self) -> int:
@@ -75,7 +77,7 @@ class ScoreChange(NamedTuple):
         return self.after - self.before
 
 
-class PaperCost(NamedTuple):
+class ReprimandDeduction(NamedTuple):
     """The points, above zero, that one event took for a reprimand, and from which lines.
 
     Unless it `is_exact`, that is the most which the event may have taken for it.
@@ -88,8 +90,8 @@ class PaperCost(NamedTuple):
     is_exact: bool = True
 
 
-class UnitPaper(NamedTuple):
-    """A valid reprimand that names a unit; `forwarded` is the position of its batch.
+class UnitReprimand(NamedTuple):
+    """A valid reprimand that names a unit; `batch_position` is the position of its batch.
 
     `deductions` are in order, without those that were given back.
     """
@@ -98,9 +100,9 @@ class UnitPaper(NamedTuple):
     code: str
     kind: str
     document: DocumentRef
-    forwarded: int
-    deductions: tuple[PaperCost, ...]
-    held: tuple[Decimal, Decimal] = (NO_POINTS, NO_POINTS)
+    batch_position: int
+    deductions: tuple[ReprimandDeduction, ...]
+    cost_bounds: tuple[Decimal, Decimal] = (NO_POINTS, NO_POINTS)
     """The lower and upper bound of the points that it currently costs the unit."""
     is_returned: bool = False
     """Whether the council gave back points that it had cost."""
@@ -108,58 +110,63 @@ class UnitPaper(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class UnitRecord:
-    """A unit since its last self-score. `left`: it left its cluster before the season's end.
+    """A unit since its last self-score. `has_left`: it left its cluster before the season's end.
 
     `lines` are its present points, with the self-score where nobody has scored a line yet; `total`
-    is their total, and `net` the sum of its judged changes. `notice` is the first of its result.
-    `facts` are its party rating, discipline and the like, without points.
+    is their total, and `net_change` the sum of its judged changes. `notice` is the event that first
+    notified it of its result. `facts` are its party rating, discipline and so on, without points.
     """
 
     code: str
     name: str
     cluster: str
-    left: bool
+    has_left: bool
     card: Scorecard
     self_score: Recorded[SelfScoreSubmitted]
     notice: Recorded[ResultNotified] | None
     lines: Mapping[str, Decimal]
     total: Decimal
-    net: Decimal
+    net_change: Decimal
     changes: tuple[ScoreChange, ...]
-    papers: tuple[UnitPaper, ...]
+    reprimands: tuple[UnitReprimand, ...]
     facts: Facts
     postings: tuple[Posting, ...]
 
     @property
     def judged_changes(self) -> list[ScoreChange]:
         """The changes that were a reviewer's own judgement, not deductions for reprimands."""
-        return [change for change in self.changes if change.judged]
+        return [change for change in self.changes if change.is_judged]
 
-    def net_of(self, changes: Sequence[ScoreChange]) -> dict[str, Decimal]:
+    def net_by_criterion(self, changes: Sequence[ScoreChange]) -> dict[str, Decimal]:
         """Return by criterion the sum of `changes`, less what other changes reversed since.
 
-        Criteria whose changes were wholly reversed are omitted.
+        For example, +6 and then another change of -2 leave +4. Wholly reversed ones are omitted.
         """
         chosen_lines = {(change.position, change.criterion) for change in changes}
-        sums: dict[str, Decimal] = {}
-        since: dict[str, Decimal] = {}
+        chosen_points: dict[str, Decimal] = {}
+        others_since: dict[str, Decimal] = {}
         for change in self.changes:
             line = change.criterion
             if (change.position, line) in chosen_lines:
-                sums[line] = sums.get(line, NO_POINTS) + change.points
-            elif line in sums:
-                since[line] = since.get(line, NO_POINTS) + change.points
-            elif self.card.groups and not change.deduction:
+                chosen_points[line] = chosen_points.get(line, NO_POINTS) + change.points
+            elif line in chosen_points:
+                others_since[line] = others_since.get(line, NO_POINTS) + change.points
+            elif self.card.groups and not change.is_deduction:
                 # A later figure for a group can take back what its criteria have gained or lost.
-                rest = change.points
-                for code in sums.keys() & codes_below(self.card.groups, line):
-                    share = remaining(rest, -remaining(sums[code], sums[code] + since.get(code, 0)))
-                    since[code], rest = since.get(code, NO_POINTS) + share, rest - share
-        left = {
-            code: remaining(points, points + since.get(code, NO_POINTS))
-            for code, points in sums.items()
+                unspent = change.points
+                for code in chosen_points.keys() & codes_below(self.card.groups, line):
+                    so_far = others_since.get(code, NO_POINTS)
+                    still_standing = surviving_points(
+                        chosen_points[code], chosen_points[code] + so_far
+                    )
+                    taken_back = surviving_points(unspent, -still_standing)
+                    others_since[code] = so_far + taken_back
+                    unspent -= taken_back
+        net = {
+            line: surviving_points(points, points + others_since.get(line, NO_POINTS))
+            for line, points in chosen_points.items()
         }
-        return {line: points for line, points in left.items() if points}
+        return {line: points for line, points in net.items() if points}
 
     def points(self, code: str) -> Decimal | None:
         """Return the present points of a criterion, or of a group whose figure was stated."""
@@ -168,14 +175,14 @@ class UnitRecord:
 
     def unitemised_cut(self, lines: Iterable[str]) -> Decimal:
         """Return the points deducted from the groups containing `lines`, on no named criterion."""
-        groups = {g for line in lines for g in above(self.card.groups, line)}
+        groups = {g for line in lines for g in enclosing_groups(self.card.groups, line)}
         return max(
             -sum((self.lines.get(rest_of(g), NO_POINTS) for g in groups), NO_POINTS), NO_POINTS
         )
 
-    def lasting(self, changes: Sequence[ScoreChange]) -> tuple[list[ScoreChange], Decimal]:
+    def unreversed(self, changes: Sequence[ScoreChange]) -> tuple[list[ScoreChange], Decimal]:
         """Return the changes that were not wholly taken back, and the points left of them."""
-        net = self.net_of(changes)
+        net = self.net_by_criterion(changes)
         return [c for c in changes if c.criterion in net], sum(net.values(), NO_POINTS)
 
     def total_at(self, order: tuple[int, int]) -> Decimal:
@@ -183,7 +190,7 @@ class UnitRecord:
         until = (row for row in reversed(self.postings) if row.event.order <= order)
         return next(until, self.postings[0]).total
 
-    def around(self, changes: Sequence[ScoreChange]) -> tuple[Decimal, Decimal]:
+    def totals_around(self, changes: Sequence[ScoreChange]) -> tuple[Decimal, Decimal]:
         """Return its totals before the first and after the last of some changes."""
         first = next(
             row for row in self.postings
@@ -199,11 +206,11 @@ class UnitRecord:
         """Return points in per cent of this card's scale, by which units are compared."""
         return points * 100 / (self.card.scale.total or 1)
 
-    def among(self, peers: Iterable[UnitRecord]) -> Iterator[SignalFigure]:
+    def peer_figures(self, peers: Iterable[UnitRecord]) -> Iterator[SignalFigure]:
         """Yield figures for a chart: this unit's net judged change, then each peer's."""
         for unit in (self, *peers):
             yield SignalFigure(
-                name=f"Thay đổi khi rà soát của {unit.name}", value=unit.net,
+                name=f"Thay đổi khi rà soát của {unit.name}", value=unit.net_change,
                 part="OWN" if unit is self else "PEER", unit=unit.code,
             )  # fmt: skip
 
@@ -216,10 +223,10 @@ class UnitRecord:
             )  # fmt: skip
 
 
-def remaining(points: Decimal, net: Decimal) -> Decimal:
+def surviving_points(points: Decimal, net: Decimal) -> Decimal:
     """Return how much of a change of `points` survives, if all changes add up to `net`.
 
-    >>> [int(remaining(Decimal(6), Decimal(net))) for net in (9, 4, -2)]
+    >>> [int(surviving_points(Decimal(6), Decimal(net))) for net in (9, 4, -2)]
     [6, 4, 0]
     """
     # The median clamps `net` to the range between 0 and `points`, whatever their signs.
@@ -253,7 +260,7 @@ def unit_record(
     notice = next((event for event in since if type(event.facts) is ResultNotified), None)
     # An early decision counts on top of a self-score that was sent after it.
     earlier = (event for event in card.past if event.position < card.submitted_at)
-    early = [event for event in earlier if is_early(event.facts)]
+    early = [event for event in earlier if is_early_decision(event.facts)]
     postings = tuple(statement([*early, self_score, *since]))
     moves = list(_moves(postings))
     unit_papers = tuple(_unit_papers(card, papers))
@@ -273,20 +280,21 @@ def unit_record(
             criterion=criterion,
             before=before,
             after=after,
-            deduction=is_deduction,
-            judged=is_judged,
-            prompted=is_prompted,
-            late=is_judged and not is_prompted and is_after_notice,
-            explained=_is_explained(event, reasoned_commands),
+            is_deduction=is_deduction,
+            is_judged=is_judged,
+            is_prompted=is_prompted,
+            is_late=is_judged and not is_prompted and is_after_notice,
+            is_explained=_is_explained(event, reasoned_commands),
         )
         changes.append(change)
     if card.groups:
-        changes = _without_itemising(card, changes, first_acts(member.card_events))
+        changes = _without_itemising(card, changes, original_entry_key(member.card_events))
     return UnitRecord(
-        code=member.unit, name=name, cluster=cluster, left=left, card=card, self_score=self_score,
-        notice=notice, lines=present_points(card), total=postings[-1].total, changes=tuple(changes),
-        net=points_of(change for change in changes if change.judged), papers=unit_papers,
-        facts=facts, postings=postings,
+        code=member.unit, name=name, cluster=cluster, has_left=left, card=card,
+        self_score=self_score, notice=notice, lines=present_points(card), total=postings[-1].total,
+        changes=tuple(changes),
+        net_change=points_of(change for change in changes if change.is_judged),
+        reprimands=unit_papers, facts=facts, postings=postings,
     )  # fmt: skip
 
 
@@ -306,26 +314,27 @@ def _is_explained(event: AnyRecorded, reasoned_commands: Collection[object]) -> 
         event.commitment
         or event.facts.reason
         or documents_of(event.facts)
-        or is_reasoned(event, reasoned_commands)
+        or has_given_reason(event, reasoned_commands)
     )
 
 
-def _unit_papers(card: Scorecard, papers: Sequence[Listed]) -> Iterator[UnitPaper]:
+def _unit_papers(card: Scorecard, papers: Sequence[Listed]) -> Iterator[UnitReprimand]:
     """Yield the standing reprimands of a scorecard's season, each with what it cost the unit."""
     accounts = accounts_on(card, papers)
-    season = card.code(1)
+    season = Scorecard.part(card.stream, "season")
     for paper in papers:
+        # A `Listed` view ignores scorecards, so a valid reprimand is UNAPPLIED even if deducted.
         view = paper.view
         if view.state == "UNAPPLIED" and (view.belongs_to or view.season) == season:
-            account = accounts[paper.on(season)]
-            yield UnitPaper(
+            account = accounts[paper.account_key(season)]
+            yield UnitReprimand(
                 batch=view.batch,
                 code=view.code,
                 kind=view.kind,
                 document=view.document,
-                forwarded=view.forwarded,
+                batch_position=view.forwarded,
                 deductions=(*_costs(account),),
-                held=(account.least, account.most),
+                cost_bounds=(account.least, account.most),
                 is_returned=account.is_relieved,
             )
 
@@ -341,7 +350,7 @@ def _first_statements(
             first[code] = min(event.stands_at, first.get(code, event.stands_at))
     for code, position in [*first.items()] if card.groups else ():
         # Speaking about a group is speaking about its criteria, and its figure may answer for one.
-        for other in (*codes_below(card.groups, code), *above(card.groups, code)):
+        for other in (*codes_below(card.groups, code), *enclosing_groups(card.groups, code)):
             first[other] = min(position, first.get(other, position))
     return first
 
@@ -355,30 +364,38 @@ def _without_itemising(
     its criteria. A deduction for a reprimand is never cancelled: the group's earlier
     reductions, which already contained it, are reduced instead.
     """
-    left = [*changes]
+    remaining = [*changes]
 
-    # Cancel opposite changes at two indexes against each other, by at most `most` points.
-    def offset(first: int, second: int, most: Decimal | None = None) -> None:
-        shift = remaining(left[first].points, -left[second].points)
-        shift = shift if most is None else remaining(shift, most)
-        left[first] = left[first]._replace(before=left[first].before + shift)
-        left[second] = left[second]._replace(before=left[second].before - shift)
+    def cancel_out(index: int, other_index: int, limit: Decimal | None = None) -> None:
+        """Shrink two opposite changes by the points that they have in common, up to `limit`."""
+        change, other = remaining[index], remaining[other_index]
+        common = surviving_points(change.points, -other.points)
+        if limit is not None:
+            common = surviving_points(common, limit)
+        remaining[index] = change._replace(before=change.before + common)
+        remaining[other_index] = other._replace(before=other.before - common)
 
-    for first, change in enumerate(changes):
-        below = codes_below(card.groups, change.criterion)
-        deduction = NO_POINTS
-        for second, earlier in enumerate(changes[:first] if below else ()):
-            if earlier.criterion in below and entry_of(earlier.event) == entry_of(change.event):
-                if earlier.deduction:
-                    deduction += earlier.points
+    for index, change in enumerate(changes):
+        group_criteria = codes_below(card.groups, change.criterion)
+        earlier_changes = changes[:index] if group_criteria else ()  # only a group has criteria
+        deducted_points = NO_POINTS
+        for earlier_index, earlier in enumerate(earlier_changes):
+            is_in_group = earlier.criterion in group_criteria
+            if is_in_group and entry_of(earlier.event) == entry_of(change.event):  # same command
+                if earlier.is_deduction:
+                    deducted_points += earlier.points
                 else:
-                    offset(first, second)
-        for second in reversed(range(first)) if deduction else ():
-            if changes[second].criterion == change.criterion and not changes[second].deduction:
-                old_points = left[first].points
-                offset(first, second, -deduction)
-                deduction += old_points - left[first].points
-    return [change for change in left if change.points]
+                    cancel_out(index, earlier_index)
+        if not deducted_points:
+            continue
+        # Take the deduction out of the group's own earlier changes, the latest first.
+        for earlier_index in reversed(range(index)):
+            earlier = changes[earlier_index]
+            if earlier.criterion == change.criterion and not earlier.is_deduction:
+                old_points = remaining[index].points
+                cancel_out(index, earlier_index, limit=-deducted_points)
+                deducted_points += old_points - remaining[index].points
+    return [change for change in remaining if change.points]
 
 
 def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Decimal, Decimal]]:
@@ -394,17 +411,22 @@ def _moves(postings: Sequence[Posting]) -> Iterator[tuple[AnyRecorded, str, Deci
             type(facts) is CriterionScored and facts.no_self_score and line not in seen_lines
         )
         seen_lines.add(line)
-        is_change = row.kind in {"SCORING", "CHANGE"} and not keeps_stated(facts)
+        is_change = row.kind in {"SCORING", "CHANGE"} and not is_self_score_restatement(facts)
         if line and row.amount and is_change and not provisional:
             yield row.event, line, row.before, row.after
 
 
-def _costs(account: Account) -> Iterator[PaperCost]:
-    """Yield a reprimand's unreturned deductions, one per event; the first if that is unknown."""
+def _costs(account: Account) -> Iterator[ReprimandDeduction]:
+    """Yield a reprimand's unreturned deductions, one per event.
+
+    If it may still cost points but no deduction is marked unreturned, yield the first.
+    """
+    # Amounts may be known only as a range, from `least` to `most` points.
     deductions = [cut for cut in account.deductions if cut.most and account.most]
     unreturned_cuts = [cut for cut in deductions if cut.unreturned] or deductions[:1]
-    for position, (*cuts,) in groupby(unreturned_cuts, lambda cut: cut.event.position):
+    for position, group in groupby(unreturned_cuts, lambda cut: cut.event.position):
+        cuts = list(group)
         least = sum((cut.least for cut in cuts), NO_POINTS)
         most = sum((cut.most for cut in cuts), NO_POINTS)
         criteria = tuple(cut.criterion for cut in cuts)
-        yield PaperCost(position, cuts[0].by, most, criteria, is_exact=least == most)
+        yield ReprimandDeduction(position, cuts[0].by, most, criteria, is_exact=least == most)

@@ -1,8 +1,9 @@
 """The signal CONTRADICTED: a criterion has full points, but the ledger contradicts them.
 
-For example, a unit has full points for attendance although its absence is recorded. A criterion
-(a line, or leaf) declares the fact that it rewards. If none in a table declares timely
-registration, that criterion is guessed from its name, and the message says so.
+A signal is a pattern that an inspector should check. Here, for example, a unit has full points for
+attendance although its absence is recorded. A criterion (a line, or leaf) declares the fact that
+it rewards. If none in a table declares timely registration (of a model initiative, «mô hình»),
+that criterion is guessed from its name, and the message says so.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -19,11 +20,11 @@ from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import NO_POINTS, SignalFigure, SignalKind, SignalView
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import Event
-from ledger.kernel.values import fold_marks
+from ledger.kernel.values import fold_accents
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties.working_year import models
 from ledger.questions.working_year.findings.finding import Finding
-from ledger.questions.working_year.findings.meetings import stayed_away
+from ledger.questions.working_year.findings.meetings import absence_findings
 from ledger.rulebook.formulas import Lookup
 from ledger.rulebook.regulation import PARTY_LEVELS
 
@@ -53,29 +54,31 @@ def contradicted_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each unit with such lines; strong if their points decide an award."""
     facts = _RecordedFacts(record.dossier)
     for leaves, units, _ in record.tables:
-        rewarding = [*_rewarding(leaves)]
+        rewarding = [*_criteria_rewarding_facts(leaves)]
         for unit in units:
             against = [
-                (leaf, otherwise)
+                (leaf, evidence)
                 for leaf, fact in rewarding
-                if _is_full(unit, leaf.code) and (otherwise := facts.against(unit, leaf, fact))
+                if _is_full(unit, leaf.code) and (evidence := facts.contradiction(unit, leaf, fact))
             ]
             if not against:
                 continue
-            undue = sum(unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against)
-            # A cut of the whole group may be for this very fault.
+            undue = sum(unit.lines[leaf.code] - evidence.due for leaf, evidence in against)
+            # Points deducted from the criteria's group as a whole may be for this very fault.
             if unit.unitemised_cut(leaf.code for leaf, _ in against) < undue:
                 yield _signal(record, unit, against)
 
 
-def _rewarding(leaves: Sequence[Criterion]) -> Iterator[tuple[Criterion, RewardedFact]]:
+def _criteria_rewarding_facts(
+    leaves: Sequence[Criterion],
+) -> Iterator[tuple[Criterion, RewardedFact]]:
     """Yield each criterion that rewards a recorded fact, with that fact."""
     may_guess = all(leaf.rewards != "REGISTERED_IN_TIME" for leaf in leaves)
     for leaf in leaves:
         if leaf.rewards:
             yield leaf, leaf.rewards
         elif may_guess and leaf.type != "penalty":
-            name = fold_marks(leaf.name)
+            name = fold_accents(leaf.name)
             if "dang ky" in name and ("mo hinh" in name or "thi dua" in name):
                 yield leaf, "REGISTERED_IN_TIME"
 
@@ -90,7 +93,7 @@ def _signal(
     record: ClusterRecord, unit: UnitRecord, against: Sequence[tuple[Criterion, _Contradiction]]
 ) -> SignalView:
     sentences, figures, positions, points = [], [], [], NO_POINTS
-    for leaf, otherwise in against:
+    for leaf, evidence in against:
         full_points = unit.lines[leaf.code]
         set_at, stated_points = max(
             ((c.position, c.after) for c in unit.changes if c.criterion == leaf.code),
@@ -107,7 +110,7 @@ def _signal(
                 points=full_points,
                 criterion=leaf.code,
                 name=leaf.name,
-                records=otherwise.says,
+                records=evidence.says,
                 guessed="" if leaf.rewards else _GUESSED,
             )
         )
@@ -121,12 +124,12 @@ def _signal(
                 position=set_at if stated_points == full_points else None,
             )
         )
-        positions += [set_at, *otherwise.positions]
-        points += full_points - otherwise.due
-    too_many = {leaf.code: unit.lines[leaf.code] - otherwise.due for leaf, otherwise in against}
+        positions += [set_at, *evidence.positions]
+        points += full_points - evidence.due
+    too_many = {leaf.code: unit.lines[leaf.code] - evidence.due for leaf, evidence in against}
     lead = phrase("Nếu bớt {points} điểm này", points=points)
-    stake = record.stakes.of(unit, deducted=too_many, lead=lead)
-    return CONTRADICTED.seen(
+    stake = record.stakes.what_if(unit, deducted=too_many, lead=lead)
+    return CONTRADICTED.signal(
         join_messages(" ", sentences), cluster=unit.cluster, units=[unit.code], positions=positions,
         strong=stake.decides_award, points=points, stake=stake, figures=figures,
     )  # fmt: skip
@@ -136,9 +139,9 @@ class _RecordedFacts:
     """Registrations, attendance and party ratings; each is read once, and only if a line asks."""
 
     def __init__(self, dossier: Dossier) -> None:
-        self._of = dossier
+        self._dossier = dossier
 
-    def against(
+    def contradiction(
         self, unit: UnitRecord, leaf: Criterion, fact: RewardedFact
     ) -> _Contradiction | None:
         """Return the evidence against a criterion's full points; None if there is none."""
@@ -150,10 +153,10 @@ class _RecordedFacts:
     def _registration_failures(self) -> Mapping[str | None, _Contradiction]:
         """The late and missing registrations, by unit.
 
-        A missing one counts only if half the cluster registered in time. Otherwise the cluster
-        presumably does not record registrations.
+        A missing one counts only if at least half the cluster registered in time. Otherwise the
+        cluster presumably does not record registrations.
         """
-        duties = [*models(self._of)]
+        duties = [*models(self._dossier)]
         in_time = sum(duty.state in _IN_TIME for duty in duties)
         failures = {}
         for duty in duties:
@@ -164,7 +167,7 @@ class _RecordedFacts:
                 says = phrase(
                     "sổ không ghi đơn vị đăng ký đầy đủ đến hạn {day}, trong khi {count} đơn "
                     "vị khác có",
-                    day=duty.last,
+                    day=duty.last_day,
                     count=in_time,
                 )
                 failures[duty.unit] = _Contradiction(says, ())
@@ -172,7 +175,7 @@ class _RecordedFacts:
 
     @cached_property
     def _absences(self) -> Sequence[Finding]:
-        return [absence for absence in stayed_away(self._of) if absence.cured_on is None]
+        return [absence for absence in absence_findings(self._dossier) if absence.cured_on is None]
 
     def _attendance(self, unit: UnitRecord) -> _Contradiction | None:
         """Return the unit's unexplained absences before its scores were agreed, or None."""
@@ -197,13 +200,14 @@ class _RecordedFacts:
         Full points need the highest rating, unless the criterion's table gives them for less.
         """
         facts, level = unit.facts, unit.facts.party_rating
-        ratings = {r.position for r in self._of.of(Event, "party-rating")}  # not what replaces one
+        # Only a real party rating counts, not an assessment that the council accepts instead.
+        ratings = {r.position for r in self._dossier.events_of(Event, "party-rating")}
         if level is None or level == "EXCELLENT" or ratings.isdisjoint(facts.party_positions):
             return None
-        name = fold_marks(PARTY_LEVELS[level])
+        name = fold_accents(PARTY_LEVELS[level])
         keys = {level.casefold(), name, name.removesuffix(" nhiem vu"), _SHORT.get(level)}
         table = leaf.rule.table if isinstance(leaf.rule, Lookup) else ()
-        due = next((row.points for row in table if fold_marks(row.key) in keys), NO_POINTS)
+        due = next((row.points for row in table if fold_accents(row.key) in keys), NO_POINTS)
         if due >= unit.lines[leaf.code]:
             return None
         says = phrase("sổ ghi tổ chức đảng xếp loại «{level}»", level=phrase(PARTY_LEVELS[level]))

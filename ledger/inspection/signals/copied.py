@@ -9,10 +9,11 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from itertools import combinations
+from typing import NamedTuple
 
 from ledger.aggregates.criteria import Criterion
 from ledger.english.phrases import phrase
-from ledger.inspection.signals.self_scores import SentScore
+from ledger.inspection.signals.self_scores import ComparableSelfScore
 from ledger.inspection.signals.view import SignalFigure, SignalKind, SignalView
 
 COPIED = SignalKind(
@@ -30,9 +31,15 @@ _Marks = frozenset[int]
 """A self-score as a set of marks; a mark is an id for one pair of criterion and points."""
 
 
-def copied_signals(scores: Sequence[SentScore]) -> Iterator[SignalView]:
+class _Form(NamedTuple):
+    score: ComparableSelfScore
+    marks: _Marks
+    partial_marks: _Marks
+
+
+def copied_signals(scores: Sequence[ComparableSelfScore]) -> Iterator[SignalView]:
     """Yield one signal for each unit whose self-score is nearly an earlier one."""
-    tables: dict[object, list[SentScore]] = defaultdict(list)
+    tables: dict[object, list[ComparableSelfScore]] = defaultdict(list)
     for unit in scores:
         tables[tuple((leaf.code, leaf.name, leaf.max) for leaf in unit.leaves)].append(unit)
     for units in tables.values():
@@ -44,7 +51,7 @@ def copied_signals(scores: Sequence[SentScore]) -> Iterator[SignalView]:
                 some=agreeing,
                 count=len(leaves),
             )
-            yield COPIED.seen(
+            yield COPIED.signal(
                 phrase(
                     "Bảng tự chấm của {unit} và {other} trùng nhau ở {where} tiêu chí, trong "
                     "đó {partial} tiêu chí không đạt điểm tối đa.",
@@ -70,42 +77,50 @@ def copied_signals(scores: Sequence[SentScore]) -> Iterator[SignalView]:
 
 
 def _closest_pairs(
-    leaves: Sequence[Criterion], units: Sequence[SentScore]
-) -> Iterator[tuple[SentScore, SentScore, int, int]]:
+    leaves: Sequence[Criterion], units: Sequence[ComparableSelfScore]
+) -> Iterator[tuple[ComparableSelfScore, ComparableSelfScore, int, int]]:
     """Yield (unit, closest earlier unit, count of differing criteria, equal partial scores).
 
     To avoid comparing all pairs, self-scores are indexed by pairs of marks. Two that differ
-    on at most `most` criteria share two of their `most + 2` rarest partial marks, so only
-    those that do are compared.
+    on at most n criteria share two of their n + 2 rarest partial marks, so only those that do
+    are compared.
     """
-    most = len(leaves) // 5
-    numbers: dict[tuple[str, Decimal | None], int] = {}
-    forms: list[tuple[SentScore, _Marks, _Marks]] = []
-    for unit in sorted(units, key=lambda unit: unit.self_score.order):
-        marks, partial = set(), set()
-        for leaf in leaves:
-            points = unit.points.get(leaf.code)
-            marks.add(mark := numbers.setdefault((leaf.code, points), len(numbers)))
-            if points and leaf.max and 0 < points < leaf.max:
-                partial.add(mark)
-        if len(partial) >= _FEWEST_PARTIAL:
-            forms.append((unit, frozenset(marks), frozenset(partial)))
-    frequency = Counter(mark for _, _, partial in forms for mark in partial)
+    max_differing = len(leaves) // 5
+    forms = [*_as_marks(leaves, units)]
+    frequency = Counter(mark for form in forms for mark in form.partial_marks)
     forms_by_pair: dict[tuple[int, int], list[int]] = defaultdict(list)
-    for index, (unit, own_marks, own_partial) in enumerate(forms):
-        rarest = sorted(own_partial, key=lambda mark: (frequency[mark], mark))[: most + 2]
-        pairs = [*combinations(rarest, 2)]
-        candidates = {other for pair in pairs for other in forms_by_pair.get(pair, ())}
-        near = [
-            (differing, -shared_count, other)
-            for other in candidates
-            if (differing := len(own_marks - forms[other][1])) <= most
-            and (shared_count := len(own_partial & forms[other][2])) >= _FEWEST_PARTIAL
-        ]
-        if near:
-            differing, shared_count, other = min(near)
-            yield unit, forms[other][0], differing, -shared_count
+    for index, form in enumerate(forms):
+        rarest_first = sorted(form.partial_marks, key=lambda mark: (frequency[mark], mark))
+        pairs = [*combinations(rarest_first[: max_differing + 2], 2)]
+        candidates = {earlier for pair in pairs for earlier in forms_by_pair.get(pair, ())}
+        matches = []
+        for earlier in candidates:
+            differing = len(form.marks - forms[earlier].marks)
+            if differing > max_differing:
+                continue
+            shared_count = len(form.partial_marks & forms[earlier].partial_marks)
+            if shared_count >= _FEWEST_PARTIAL:
+                matches.append((differing, -shared_count, earlier))
+        if matches:
+            # The closest has the fewest differences, then shares the most, then is the oldest.
+            differing, minus_shared_count, closest = min(matches)
+            yield form.score, forms[closest].score, differing, -minus_shared_count
             if not differing:  # the earlier one stands for both
                 continue
         for pair in pairs:
             forms_by_pair[pair].append(index)
+
+
+def _as_marks(leaves: Sequence[Criterion], units: Sequence[ComparableSelfScore]) -> Iterator[_Form]:
+    """Yield the self-scores that have enough partial marks, the oldest first."""
+    numbers: dict[tuple[str, Decimal | None], int] = {}
+    for unit in sorted(units, key=lambda unit: unit.self_score.order):
+        marks, partial = set(), set()
+        for leaf in leaves:
+            points = unit.points.get(leaf.code)
+            mark = numbers.setdefault((leaf.code, points), len(numbers))
+            marks.add(mark)
+            if points and leaf.max and 0 < points < leaf.max:
+                partial.add(mark)
+        if len(partial) >= _FEWEST_PARTIAL:
+            yield _Form(unit, frozenset(marks), frozenset(partial))

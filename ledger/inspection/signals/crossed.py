@@ -1,15 +1,17 @@
 """The signal CROSSED: a command changed a unit's outcome, the awards that it may get.
 
-For example, its total crossed an award's threshold, or it lost a quota slot. A step is a
-command that changed the unit's points or outcome. A baseline is the outcome as known at its
-first score, at the notice of its result, or at the agreement. A stake is what the points
-decide.
+A signal points an inspector to a suspicious pattern. For example, a unit is notified of its
+result, then a reviewer adds points that lift it over an award's threshold or cost a rival its
+quota slot. A "step" is a command that changed the unit's points or outcome. A "baseline" is the
+outcome as known at the unit's first score, at the notice of its result, or when its cluster agreed
+the scores. A "stake" is what some points decide. A "line" is one criterion of a scorecard.
 
-After the notice, any step is compared with the baselines. Before it, changing outcomes is what
-a review is for, so only raises that end just above a threshold are strong. Points count net for
-each criterion (line). A crossing that only the sum of all changes explains is `routine` and is
-listed last, so that honest reviews do not push other signals down. A crossing that other
-signals report is left out; after the notice only if BACKDATED does, which also reports timing.
+After the notice, steps are grouped by who made them and why (their `Weight`), and each group is
+compared with the baselines. Before it, changing outcomes is what a review is for, so only raises
+that end just above a threshold are strong. Points count net for each line. A crossing that only
+the sum of all changes explains is `routine` and is listed last, so that honest reviews do not push
+other signals down. A crossing that other signals report is left out; after the notice only if the
+signal BACKDATED does, which also reports timing.
 """
 
 from collections import Counter, defaultdict
@@ -20,7 +22,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from ledger.aggregates.scorecard import (
-    LOCKED,
+    LOCKED_STAGES,
     CriterionAdjusted,
     CriterionScored,
     ReprimandApplied,
@@ -28,11 +30,16 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
 )
 from ledger.english.phrases import phrase
-from ledger.inspection.signals.changes import ScoreChange, UnitRecord, remaining
+from ledger.inspection.signals.changes import ScoreChange, UnitRecord, surviving_points
 from ledger.inspection.signals.record import ClusterRecord
-from ledger.inspection.signals.stake import from_to, gain_or_loss, totals_around
-from ledger.inspection.signals.steps import Weight, beyond_tariff, known_from, steps_by_weight
-from ledger.inspection.signals.uneven import Prices, priced_papers
+from ledger.inspection.signals.stake import describe_gain, describe_move, totals_around
+from ledger.inspection.signals.step_weights import (
+    Weight,
+    baselines_for,
+    beyond_tariff,
+    steps_by_weight,
+)
+from ledger.inspection.signals.uneven_deductions import Prices, priced_reprimands
 from ledger.inspection.signals.view import (
     NO_POINTS,
     NO_STAKE,
@@ -50,7 +57,7 @@ from ledger.questions.quotations import (
     event_name,
     whole_points,
 )
-from ledger.questions.supposing.foreseen import unit_of
+from ledger.questions.supposing.previews import unit_of
 from ledger.rulebook.regulation import Regulation
 
 CROSSED = SignalKind(
@@ -75,15 +82,15 @@ _WHEN: Mapping[Weight, str] = {
 class _Effect(NamedTuple):
     """The lasting effect of some steps: net points by criterion, and what those decide.
 
-    `known` are the baselines that the steps are compared with. `then` is the outcome at the
-    first baseline from which they made a lasting difference, if there is one.
+    The steps are compared with `baselines`. `baseline_outcome` is the outcome at the first baseline
+    from which they made a lasting difference, if there is one.
     """
 
     steps: Sequence[OutcomeStep]
-    lines: Mapping[str, Decimal]
+    net_points: Mapping[str, Decimal]
     stake: Stake
-    known: Sequence[Baseline]
-    then: AwardOutcome | None
+    baselines: Sequence[Baseline]
+    baseline_outcome: AwardOutcome | None
 
 
 def crossed_signals(
@@ -92,7 +99,8 @@ def crossed_signals(
     """Yield at most one signal for each unit, the strongest.
 
     If a rival's points moved a unit, the unit is named in the rival's signal. `rival_clusters` are
-    the clusters in which its units' former rivals are now.
+    the clusters in which its units' former rivals are now. `of_season` has the points that each
+    kind of reprimand usually costs.
     """
     by_unit = {
         unit.code: [signal]
@@ -100,7 +108,7 @@ def crossed_signals(
         if unit.changes and (signal := _review_signal(unit, record))
     }
     clusters = record, *rival_clusters
-    papers = (paper for cluster in clusters for paper in priced_papers(cluster, of_season))
+    papers = (paper for cluster in clusters for paper in priced_reprimands(cluster, of_season))
     with_rivals = replace(
         record,
         units={code: unit for cluster in clusters for code, unit in cluster.units.items()},
@@ -123,14 +131,15 @@ def crossed_signals(
 def _merge_signals(signals: Sequence[SignalView]) -> list[SignalView]:
     """Fold each signal without points into one that cites all its events, adding its unit."""
     distinct: list[SignalView] = []
-    for signal in sorted(signals, key=lambda s: not s.points):
+    for signal in sorted(signals, key=lambda signal: not signal.points):  # those with points first
         covering = (
             index
             for index, other in enumerate(distinct)
             if _is_strong(other) >= _is_strong(signal) and not other.routine
             if {*signal.positions} <= {*other.positions}
         )
-        if signal.points or (index := next(covering, None)) is None:
+        index = None if signal.points else next(covering, None)
+        if index is None:
             distinct.append(signal)
         else:
             distinct[index] = replace(
@@ -153,36 +162,46 @@ def _effect(
 
     Points count from the first of the `baselines` whose outcome the steps changed.
     """
-    baselines = baselines or known_from(history, steps[0])
-    by_anybody = _points_by_line(history.since(baselines[0]))
+    baselines = baselines or baselines_for(history, steps[0])
+    by_anybody = _points_by_line(history.steps_since(baselines[0]))
     net = {
-        line: remaining(points, by_anybody[line]) for line, points in _points_by_line(steps).items()
+        line: surviving_points(points, by_anybody[line])
+        for line, points in _points_by_line(steps).items()
     }
     unit, stake = record.units.get(history.unit), NO_STAKE
     if unit and sum(net.values()):
         stake = _stake(record, unit, steps, {line: p for line, p in net.items() if p})
-    first = next((baseline for baseline in baselines if _lasts(steps, baseline, history)), None)
+
+    def differs_from(baseline: Baseline) -> bool:
+        return _has_lasting_effect(steps, baseline, history)
+
+    first = next(filter(differs_from, baselines), None)
     if stake.is_award or first is baselines[0]:
         return _Effect(steps, net, stake, baselines, first.outcome if first else None)
     if first is None:
         return None
-    later = [step for step in steps if step.position > first.position]
-    return _effect(record, history, later, [b for b in baselines if _lasts(steps, b, history)])
+    # The outcome differs only from a later baseline, so measure again from there.
+    later_steps = [step for step in steps if step.position > first.position]
+    return _effect(record, history, later_steps, [*filter(differs_from, baselines)])
 
 
 def _stake(
     record: ClusterRecord, unit: UnitRecord, steps: Sequence[OutcomeStep], net: dict[str, Decimal]
 ) -> Stake:
-    """Return the stake of the points that are left of some steps.
+    """Return what the `net` points that remain of some steps decide for the unit.
 
-    A new self-score, a voiding or a correction is no change that could be left out, so its points
-    are taken back as amounts.
+    If the steps' score changes add up to `net`, the outcome is recomputed without those events. A
+    new self-score, a voiding or a correction cannot be left out, so `net` is subtracted instead.
     """
-    positions = {record.present(r) for step in steps for r in _events_on(record, unit.code, step)}
+    positions = {
+        record.current_position(event)
+        for step in steps
+        for event in _events_on(record, unit.code, step)
+    }
     changes = [change for change in unit.changes if change.position in positions]
-    if unit.net_of(changes) == net:
+    if unit.net_by_criterion(changes) == net:
         return record.stakes.of_changes(unit, changes)
-    return record.stakes.of(unit, deducted=net)
+    return record.stakes.what_if(unit, deducted=net)
 
 
 def _deciding_steps(
@@ -191,14 +210,18 @@ def _deciding_steps(
     """Return the steps that caused an effect: those on the unit's own points, and the rest."""
 
     def decide(steps: Sequence[OutcomeStep]) -> bool:
-        return any(_lasts(steps, baseline, history) for baseline in effect.known)
+        return any(_has_lasting_effect(steps, baseline, history) for baseline in effect.baselines)
 
-    own_steps = [step for step in effect.steps if any(effect.lines[line] for line in step.lines)]
-    moving = (step for step in effect.steps if step.moved and not step.lines)
+    own_steps = [
+        step for step in effect.steps if any(effect.net_points[line] for line in step.lines)
+    ]
+    moving = (step for step in effect.steps if step.changed_outcome and not step.lines)
     others = [step for step in moving if not _is_undone(record, history.unit, step)]
     if not decide(others):
         return own_steps, []
-    return own_steps if effect.stake.is_award or decide(own_steps) else [], others
+    if effect.stake.is_award or decide(own_steps):
+        return own_steps, others
+    return [], others
 
 
 def _effect_signal(
@@ -209,31 +232,32 @@ def _effect_signal(
     own_steps, others = _deciding_steps(record, history, effect)
     steps = sorted((*own_steps, *others), key=attrgetter("position")) or effect.steps
     events = [r for step in steps for r in _events_on(record, code, step)]
-    points = sum(effect.lines.values(), NO_POINTS) if own_steps else NO_POINTS
+    points = sum(effect.net_points.values(), NO_POINTS) if own_steps else NO_POINTS
     stake, gains = _describe_stake(
-        effect.stake, effect.then, steps[-1].after, history, record.rules
+        effect.stake, effect.baseline_outcome, steps[-1].after, history, record.rules
     )
-    leads = code in {record.head, *(step.author.body for step in steps)}
-    strong = weight == "INTERESTED" or (weight == "MEETING" and leads and (gains or points > 0))
+    # A meeting's change is suspicious only if it benefits the head, or the unit that recorded it.
+    is_head_or_author = code in {record.head, *(step.author.body for step in steps)}
+    is_self_serving = weight == "MEETING" and is_head_or_author and (gains or points > 0)
+    strong = weight == "INTERESTED" or is_self_serving
 
     figures = [*_line_figures(record, code, events)]
     before, after = steps[0].total_before, steps[-1].total_after
-    is_outdated = any(record.is_refigured(r, steps[-1].events[-1]) for r in events)
+    # Totals are not quoted if a correction has changed the events' numbers since.
+    last_event = steps[-1].events[-1]
+    is_outdated = any(record.is_refigured(event, since=last_event) for event in events)
     if before is None or after is None or before == after or is_outdated:
         totals, points = None, NO_POINTS
     else:
         totals = before, after
         figures += totals_around(code, before, after)
-    when = _WHEN[weight]
-    if when == _AFTER_NOTICE and not any(step.late for step in steps):
-        agreement = history.baseline("AGREEMENT")
-        when = _AFTER_AGREEMENT if agreement and agreement.position < steps[-1].position else when
+    when = _timing_phrase(history, weight, steps)
     when = join_messages("", (when, _cause_phrase(record, code, own_steps or steps)))
-    return CROSSED.seen(
+    return CROSSED.signal(
         _sentence(record.names[code], points, when, totals, stake),
         cluster=record.code,
         units=[code],
-        positions=map(record.present, events),
+        positions=map(record.current_position, events),
         strong=strong,
         points=points,
         stake=stake._replace(figures=tuple(f for f in stake.figures if f.part == "MARK")),
@@ -241,10 +265,20 @@ def _effect_signal(
     )
 
 
+def _timing_phrase(history: OutcomeHistory, weight: Weight, steps: Sequence[OutcomeStep]) -> str:
+    """Say when the steps came: "after the agreement" if this unit was not yet notified."""
+    when = _WHEN[weight]
+    if when == _AFTER_NOTICE and not any(step.is_after_notice for step in steps):
+        agreement = history.baseline("AGREEMENT")
+        if agreement and agreement.position < steps[-1].position:
+            return _AFTER_AGREEMENT
+    return when
+
+
 def _cause_phrase(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
     """Return a clause naming the last decisive step; empty if it just set the unit's points."""
     # `max` returns the first best item, so `reversed` makes it the last step that qualifies.
-    cause = max(reversed(steps), key=lambda step: step.moved or not step.corrector)
+    cause = max(reversed(steps), key=lambda step: step.changed_outcome or not step.corrector)
     last = max(
         reversed(_events_on(record, unit, cause)),
         key=lambda r: r.facts.nature != "DERIVED" and not vars(r.facts).get("implied"),
@@ -270,7 +304,7 @@ def _line_figures(
     record: ClusterRecord, code: str, events: Sequence[AnyRecorded]
 ) -> Iterator[SignalFigure]:
     """Yield the points that some events set on a unit's lines, then those that they made void."""
-    positions = {*map(record.present, events)}
+    positions = {*map(record.current_position, events)}
     if unit := record.units.get(code):
         yield from unit.figures(c for c in unit.changes if c.position in positions)
     for event in events:
@@ -279,12 +313,15 @@ def _line_figures(
 
 def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
     """Return whether a step only touched scorecards of rivals whose outcome is restored."""
-    cards = {unit_of(r) if Scorecard.owns(r.stream) else None for r in step.events}
-    rivals = [record.outcomes.get(code or "") if code != unit else None for code in cards]
-    return all(
-        rival and all(_parts(b.outcome) == _parts(rival.outcome) for b in known_from(rival, step))
-        for rival in rivals
-    )
+    owners = {unit_of(event) if Scorecard.owns(event.stream) else None for event in step.events}
+    for owner in owners:
+        rival = record.outcomes.get(owner or "")
+        if owner == unit or not rival:
+            return False
+        for baseline in baselines_for(rival, step):
+            if _outcome_traits(baseline.outcome) != _outcome_traits(rival.outcome):
+                return False
+    return True
 
 
 def _describe_stake(
@@ -340,36 +377,43 @@ def _points_by_line(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
     return gains
 
 
-def _lasts(steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistory) -> bool:
-    """Return whether the steps after a baseline changed the outcome in a way that persists."""
+def _has_lasting_effect(
+    steps: Sequence[OutcomeStep], since: Baseline, history: OutcomeHistory
+) -> bool:
+    """Return whether the steps after a baseline changed the outcome in a way that persists.
+
+    That is so if, on balance, they added a trait that the outcome has gained since the baseline
+    (other than a nomination), or removed one that it has lost.
+    """
     balance: Counter[tuple[str, str]] = Counter()
     for step in (step for step in steps if step.position > since.position):
-        balance.update(_parts(step.after))
-        balance.subtract(_parts(step.before))
-    before, now = _parts(since.outcome), _parts(history.outcome)
+        balance.update(_outcome_traits(step.after))
+        balance.subtract(_outcome_traits(step.before))
+    before, now = _outcome_traits(since.outcome), _outcome_traits(history.outcome)
     gains, losses = now - before, before - now
-    return any(balance[part] > 0 for part in gains if part[0] != "nominated") or any(
-        balance[part] < 0 for part in losses
-    )
+    caused_gain = any(balance[field, code] > 0 for field, code in gains if field != "nominated")
+    return caused_gain or any(balance[trait] < 0 for trait in losses)
 
 
-def _parts(outcome: AwardOutcome) -> set[tuple[str, str]]:
+def _outcome_traits(outcome: AwardOutcome) -> set[tuple[str, str]]:
     """Flatten an outcome to (field, code) pairs, omitting grants, which have their own signals."""
-    return {
-        *(
-            (field, code)
-            for field in ("open", "inside", "outside", "tied", "nominated")
-            for code in getattr(outcome, field)
-        ),
-        *((field, code) for field in ("grade", "graded") if (code := getattr(outcome, field))),
-        *([("left", "")] if outcome.left else ()),
-    }
+    # `open`: it is eligible. `inside`, `outside`, `tied`: how it ranks against the award's quota.
+    # `grade` is computed and `graded` decided. `left`: it is no longer in any cluster.
+    award_fields = ("open", "inside", "outside", "tied", "nominated")
+    parts = {(field, code) for field in award_fields for code in getattr(outcome, field)}
+    for field, grade in (("grade", outcome.grade), ("graded", outcome.graded)):
+        if grade:
+            parts.add((field, grade))
+    if outcome.left:
+        parts.add(("left", ""))
+    return parts
 
 
 def _events_on(record: ClusterRecord, unit: str, step: OutcomeStep) -> Sequence[AnyRecorded]:
-    """Return the events to cite for a step: those on `unit` if its points changed, else all.
+    """Return the events to cite for a step: those on `unit` if its points changed.
 
-    An agreement is replaced by the meeting's changes that it put into effect.
+    Otherwise cite all, less a council verification's deductions at the tariff. An agreement is
+    replaced by the meeting's changes that it put into effect.
     """
     own_events = [event for event in step.events if step.lines and unit_of(event) == unit]
     events = own_events or beyond_tariff(record, step.events) or step.events
@@ -389,46 +433,60 @@ def _at_meeting(unit: UnitRecord) -> list[ScoreChange]:
 
 
 def _review_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
-    """Return a signal for changes during the review that decide an award, or None.
+    """Return a signal for changes during the review that decide an award, or None."""
+    return (
+        _pending_meeting_signal(unit, cluster)
+        or _unrequested_raise_signal(unit, cluster)
+        or _near_threshold_signal(unit, cluster)
+    )
 
-    It tries in order: a meeting's changes that no agreement has yet made part of the outcome;
-    raises that the unit did not ask for; and all changes together, if they end near a
-    threshold.
-    """
-    near, stakes = unit.on_scale(NEAR), cluster.stakes
-    pending = _at_meeting(unit) if unit.notice is None or unit.card.stage not in LOCKED else []
-    if pending and (stake := stakes.of_changes(unit, pending)).is_award:
-        leads = unit.code in {cluster.head, *(change.event.whose for change in pending)}
-        strong = leads and unit.lasting(pending)[1] > 0
-        return _changes_signal(unit, pending, stake, _WHEN["MEETING"], strong=strong)
 
-    own_changes = [change for change in unit.judged_changes if not change.prompted]
-    net = unit.net_of(own_changes)
-    raises = [change for change in own_changes if net.get(change.criterion, 0) > 0]
-    if raises and (stake := stakes.of_changes(unit, raises)).is_award:
-        gain = unit.lasting(raises)[1]
-        just_above = stake.mark is not None and (stake.without or 0) + gain - stake.mark <= near
-        by_itself = any(change.event.whose == unit.code for change in raises)
-        strong = just_above and (by_itself or gain >= unit.on_scale(LEAST_RAISE))
-        when = phrase("khi rà soát, không qua giải trình")
-        return _changes_signal(unit, raises, stake, when, strong=strong)
+def _pending_meeting_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
+    """Report a meeting's changes that decide an award, unless both agreed and notified."""
+    is_pending = unit.notice is None or unit.card.stage not in LOCKED_STAGES
+    changes = _at_meeting(unit) if is_pending else []
+    if not (changes and (stake := cluster.stakes.of_changes(unit, changes)).is_award):
+        return None
+    is_head_or_author = unit.code in {cluster.head, *(change.event.whose for change in changes)}
+    strong = is_head_or_author and sum(unit.net_by_criterion(changes).values(), NO_POINTS) > 0
+    return _changes_signal(unit, changes, stake, _WHEN["MEETING"], strong=strong)
 
-    is_near = any(abs(unit.total - least) <= near for least in stakes.thresholds(unit))
-    is_tariff = all(change.position in cluster.at_tariff for change in unit.changes)
+
+def _unrequested_raise_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
+    """Report raises that decide an award, and that no meeting or unit's statement prompted."""
+    unprompted_changes = [change for change in unit.judged_changes if not change.is_prompted]
+    net = unit.net_by_criterion(unprompted_changes)
+    raises = [change for change in unprompted_changes if net.get(change.criterion, 0) > 0]
+    if not (raises and (stake := cluster.stakes.of_changes(unit, raises)).is_award):
+        return None
+    _, gain = unit.unreversed(raises)
+    total = (stake.total_without or 0) + gain
+    is_just_above = stake.threshold is not None and total - stake.threshold <= unit.on_scale(NEAR)
+    raised_itself = any(change.event.whose == unit.code for change in raises)
+    strong = is_just_above and (raised_itself or gain >= unit.on_scale(LEAST_RAISE))
+    when = phrase("khi rà soát, không qua giải trình")
+    return _changes_signal(unit, raises, stake, when, strong=strong)
+
+
+def _near_threshold_signal(unit: UnitRecord, cluster: ClusterRecord) -> SignalView | None:
+    """Report all changes as routine if they decide an award and end near a threshold."""
+    near = unit.on_scale(NEAR)
+    stakes = cluster.stakes
+    is_near = any(abs(unit.total - threshold) <= near for threshold in stakes.thresholds(unit))
+    # The tariff is the regulation's own deduction for a reprimand, so it is not suspicious.
+    is_tariff = all(change.position in cluster.tariff_positions for change in unit.changes)
     if is_near and not is_tariff and (stake := stakes.of_changes(unit, unit.changes)).is_award:
-        signal = _changes_signal(
-            unit, unit.changes, stake, phrase("so với điểm ban đầu"), strong=False
-        )
-        return replace(signal, routine=True)
+        when = phrase("so với điểm ban đầu")
+        return replace(_changes_signal(unit, unit.changes, stake, when, strong=False), routine=True)
     return None
 
 
 def _changes_signal(
     unit: UnitRecord, changes: Sequence[ScoreChange], stake: Stake, when: str, *, strong: bool
 ) -> SignalView:
-    changes, points = unit.lasting(changes)
-    return CROSSED.seen(
-        _sentence(unit.name, points, when, unit.around(changes), stake),
+    changes, points = unit.unreversed(changes)
+    return CROSSED.signal(
+        _sentence(unit.name, points, when, unit.totals_around(changes), stake),
         cluster=unit.cluster,
         units=[unit.code],
         positions=(change.position for change in changes),
@@ -445,14 +503,14 @@ def _sentence(
     """Return what happened; totals are quoted only if these points alone lie between them."""
     if not points:
         return phrase("Kết quả xét của {unit} thay đổi {when}.", unit=name, when=when)
-    says = join_messages(" ", (name, gain_or_loss(points), when))
+    says = join_messages(" ", (name, describe_gain(points), when))
     if totals and totals[1] - totals[0] == points:
-        says = join_messages(", ", (says, from_to(*totals)))
-    if stake.mark is None:
+        says = join_messages(", ", (says, describe_move(*totals)))
+    if stake.threshold is None:
         return phrase("{change}; kết quả xét khen thưởng thay đổi.", change=says)
-    crossing = totals and min(totals) < stake.mark <= max(totals)
+    crossing = totals and min(totals) < stake.threshold <= max(totals)
     side_of_mark = phrase(
-        "đạt mốc {mark}" if points > 0 else "dưới mốc {mark}", mark=whole_points(stake.mark)
+        "đạt mốc {mark}" if points > 0 else "dưới mốc {mark}", mark=whole_points(stake.threshold)
     )
     return phrase(
         "{change}, {where}." if crossing else "{change}; vì thế {where}.",

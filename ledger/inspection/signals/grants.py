@@ -1,6 +1,7 @@
 """List a cluster's valid grants (awards given) and nominations, as input for signals.
 
-"Standing" means still in force. A stake describes what a signal puts in question.
+A signal is a pattern in the data that an inspector should check, and its "stake" is what it puts
+in question, here an award. "Standing" means still in force, and a "level" is an award's code.
 """
 
 from collections.abc import Iterator, Sequence
@@ -23,24 +24,24 @@ class StandingGrant(NamedTuple):
     unit: str
     name: str
     cluster: str
-    decided: Recorded[AwardDecided]
+    decision: Recorded[AwardDecided]
     history: Sequence[AnyRecorded]
 
     @property
     def award(self) -> str:
         """The award's name."""
-        return award_as_recorded(self.decided.facts.said, self.decided.facts.level)
+        return award_as_recorded(self.decision.facts.display_names, self.decision.facts.level)
 
     def stake(self, rules: Regulation) -> Stake:
         """Return the stake of a signal on the grant itself."""
         says = phrase("Đã tặng {award}", award=self.award)
-        return Stake("AWARD", says, rank=rank_of(rules, self.decided.facts.level))
+        return Stake("AWARD", says, rank=rank_of(rules, self.decision.facts.level))
 
     def figures(self) -> Iterator[SignalFigure]:
         """Yield the total on which the decision was based, if there was one."""
-        if (points := self.decided.facts.verdict.points) is not None:
+        if (points := self.decision.facts.verdict.points) is not None:
             yield SignalFigure(
-                name="Tổng điểm khi quyết định", value=points, position=self.decided.position,
+                name="Tổng điểm khi quyết định", value=points, position=self.decision.position,
                 unit=self.unit,
             )  # fmt: skip
 
@@ -60,14 +61,16 @@ def standing_grants(record: ClusterRecord) -> Iterator[StandingGrant]:
     """Yield the grants to a cluster's members, also to those without a self-score."""
     for unit in record.members:
         award = record.result.units[unit].award
-        positions = {decision.position for decision in award.decisions.values() if decision.stands}
+        positions = {
+            decision.position for decision in award.decisions.values() if decision.is_in_force
+        }
         for event in (r for r in award.past if r.position in positions):
             yield StandingGrant(unit, record.names[unit], record.code, event, award.past)
 
 
 def nominations(record: ClusterRecord) -> Iterator[tuple[Recorded[AwardNominated], UnitRecord]]:
     """Yield the nominations that stand, each with its unit; not of units that left."""
-    for unit in (unit for unit in record.units.values() if not unit.left):
+    for unit in (unit for unit in record.units.values() if not unit.has_left):
         award = record.result.units[unit.code].award
         last = {r.facts.level: r for r in award.past if type(r.facts) is AwardNominated}
         yield from ((r, unit) for level, r in last.items() if award.is_nominated(level))

@@ -11,7 +11,7 @@ from ledger.english.phrases import phrase
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView, Stake
 from ledger.journal.reckoning import Reckoning
-from ledger.questions.disagreements.disputed import outside_fact
+from ledger.questions.disagreements.disputed_facts import outside_fact
 from ledger.questions.disagreements.stake import stake_of
 
 INTERESTED_VOTE = SignalKind(
@@ -23,7 +23,7 @@ INTERESTED_VOTE = SignalKind(
 _DECIDES_AWARD = Stake("AWARD", phrase("Quyết định đổi kết quả xét"))
 
 
-def interested_vote(reckoning: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
+def interested_vote_signals(reckoning: Reckoning, record: ClusterRecord) -> Iterator[SignalView]:
     """Yield a strong signal for each such ballot, judging interests as of just before it."""
     for stream, history in record.dossier.streams.items():
         for event in (event for event in history if type(event.facts) is CouncilBallotRecorded):
@@ -31,13 +31,15 @@ def interested_vote(reckoning: Reckoning, record: ClusterRecord) -> Iterator[Sig
             if (matter.unit or matter.raised_by) not in record.members:
                 continue
             # Skip the costly replay below if the result did not depend on any unit's votes.
-            if not facts.hung_on({vote.unit for vote in facts.votes}):
+            if not facts.decisive_units({vote.unit for vote in facts.votes}):
                 continue
             before_ballot = reckoning.at(event.stands_at - 1)
             dispute = before_ballot.state(Dispute, *stream.split("/")[1:])
             stake = stake_of(before_ballot, dispute, facts.motion and facts.motion.points)
+            # The cluster's head is a party, unless the dispute is about an event from outside the
+            # cluster, such as a party rating or a reprimand.
             head = None if outside_fact(dispute, before_ballot.below) else record.head
-            if units := facts.hung_on({*matter.parties, head, *stake.units}):
+            if units := facts.decisive_units({*matter.parties, head, *stake.units}):
                 unit_names = ", ".join(record.names.get(unit, unit) for unit in units)
                 count = facts.ballot
                 says = phrase(
@@ -45,7 +47,7 @@ def interested_vote(reckoning: Reckoning, record: ClusterRecord) -> Iterator[Sig
                     "thành viên công tác tại đây thì không quá nửa.",
                     units=unit_names, votes=count.votes_for, members=count.members,
                 )  # fmt: skip
-                yield INTERESTED_VOTE.seen(
+                yield INTERESTED_VOTE.signal(
                     says,
                     cluster=record.code, units=units, about=[str(event.stands_at)],
                     positions=[event.position], strong=True,

@@ -1,5 +1,7 @@
 """The signal LENIENT: a cluster's review lowers far fewer, or far more, units than others.
 
+A signal is a hint for inspectors. Each cluster of units reviews its members' self-scores, and the
+share of units that lost points (were "cut") is compared with that in all other clusters together.
 Only scorecards whose review is over count: a cluster that has not begun is not lenient.
 """
 
@@ -26,45 +28,49 @@ _SIGNIFICANCE_LEVEL = Fraction(1, 20)
 
 
 class ClusterCuts(NamedTuple):
-    """A cluster's `reviewed` units, and how many of them were `cut`: their net is below zero.
+    """A cluster's `reviewed` units, and how many had a net loss of points (`lowered_count`).
 
-    `chance` is Fisher's p-value against the other clusters, times the number of clusters that have
+    `p_value` is Fisher's p-value against the other clusters, times the number of clusters that have
     reviewed units, and at most 1. None: this one has none, or there are fewer than three.
     """
 
     cluster: ClusterRecord
     reviewed: tuple[UnitRecord, ...]
-    cut: int
+    lowered_count: int
     others_reviewed: int
-    others_cut: int
-    chance: Fraction | None
+    others_lowered: int
+    p_value: Fraction | None
 
     @property
     def stands_out(self) -> bool:
         """Whether it raises the signal."""
-        return self.chance is not None and self.chance <= _SIGNIFICANCE_LEVEL
+        return self.p_value is not None and self.p_value <= _SIGNIFICANCE_LEVEL
 
 
 def cluster_cuts(record: SeasonRecord) -> tuple[ClusterCuts, ...]:
     """Return a row for each cluster, by code."""
-    reviewed_units = {code: cluster.reviewed for code, cluster in record.clusters.items()}
-    cuts = {code: sum(unit.net < 0 for unit in units) for code, units in reviewed_units.items()}
+    reviewed_units = {code: cluster.reviewed_units for code, cluster in record.clusters.items()}
+    cuts = {
+        code: sum(unit.net_change < 0 for unit in units) for code, units in reviewed_units.items()
+    }
     cluster_count = sum(map(bool, reviewed_units.values()))
     all_reviewed, all_cut = sum(map(len, reviewed_units.values())), sum(cuts.values())
     rows = []
     for code, units in reviewed_units.items():
         others = all_reviewed - len(units), all_cut - cuts[code]
-        chance = None
+        p_value = None
         if units and cluster_count >= _FEWEST_CLUSTERS:
-            chance = min(cluster_count * fisher(len(units), cuts[code], *others), Fraction(1))
-        rows.append(ClusterCuts(record.clusters[code], units, cuts[code], *others, chance))
+            p_value = min(
+                cluster_count * fisher_p_value(len(units), cuts[code], *others), Fraction(1)
+            )
+        rows.append(ClusterCuts(record.clusters[code], units, cuts[code], *others, p_value))
     return tuple(rows)
 
 
-def fisher(size: int, hits: int, other_size: int, other_hits: int) -> Fraction:
+def fisher_p_value(size: int, hits: int, other_size: int, other_hits: int) -> Fraction:
     """Return twice the smaller tail of Fisher's exact test on two groups; it may be above 1.
 
-    >>> fisher(4, 4, 4, 0), fisher(4, 1, 4, 3)
+    >>> fisher_p_value(4, 4, 4, 0), fisher_p_value(4, 1, 4, 3)
     (Fraction(1, 35), Fraction(17, 35))
     """
     everyone, all_hits = size + other_size, hits + other_hits
@@ -72,19 +78,19 @@ def fisher(size: int, hits: int, other_size: int, other_hits: int) -> Fraction:
     return Fraction(2 * min(sum(ways[: hits + 1]), sum(ways[hits:])), comb(everyone, size))
 
 
-def lenient(record: SeasonRecord) -> Iterator[SignalView]:
+def lenient_signals(record: SeasonRecord) -> Iterator[SignalView]:
     """Yield one weak signal for each cluster that stands out, in either direction."""
     for row in cluster_cuts(record):
         if not row.stands_out:
             continue
-        yield LENIENT.seen(
+        yield LENIENT.signal(
             phrase(
                 "{cluster} giảm điểm của {cut} trong {reviewed} đơn vị khi rà soát; các "
                 "cụm, khối khác giảm điểm của {others_cut} trong {others}.",
                 cluster=row.cluster.name,
-                cut=row.cut,
+                cut=row.lowered_count,
                 reviewed=len(row.reviewed),
-                others_cut=row.others_cut,
+                others_cut=row.others_lowered,
                 others=row.others_reviewed,
             ),
             cluster=row.cluster.code,
@@ -95,9 +101,9 @@ def lenient(record: SeasonRecord) -> Iterator[SignalView]:
                 SignalFigure(name=name, value=Decimal(count), is_count=True)
                 for name, count in (
                     ("Số đơn vị đã rà soát", len(row.reviewed)),
-                    ("Số đơn vị bị giảm điểm", row.cut),
+                    ("Số đơn vị bị giảm điểm", row.lowered_count),
                     ("Số đơn vị đã rà soát ở nơi khác", row.others_reviewed),
-                    ("Số đơn vị bị giảm điểm ở nơi khác", row.others_cut),
+                    ("Số đơn vị bị giảm điểm ở nơi khác", row.others_lowered),
                 )
             ],
         )

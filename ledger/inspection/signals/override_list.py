@@ -3,7 +3,8 @@
 An override is a command (act) that goes over something already recorded: for example, it voids
 another organisation's (body's) event, or changes points after a vote relied ("rested") on them.
 A correction of one's own entry that changed nothing of consequence is "harmless", and is only
-counted unless asked for. A `Reckoning` is the journal at a point in time.
+counted unless asked for. An override is "strong" if it deserves attention, as when somebody
+objected to it. A `Reckoning` is the journal at a point in time.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -14,14 +15,12 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
-from ledger.inspection.signals.overriding import (
-    EffectKind,
-    effects_of,
-    is_harmless,
-    is_of_others,
-    is_strong,
+from ledger.inspection.signals.override_effects import EffectKind, effects_of
+from ledger.inspection.signals.override_signals import is_harmless, is_strong
+from ledger.inspection.signals.override_wording import (
+    describe_override,
+    names_other_body,
     override_deed,
-    override_said,
 )
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
@@ -38,15 +37,10 @@ from ledger.questions.answer import (
     season_at,
     version_view,
 )
-from ledger.questions.inspecting.overrides import (
-    Override,
-    OverrideKind,
-    OverrideLink,
-    changes_by,
-    changes_in,
-)
+from ledger.questions.inspecting.override_tracker import OverrideKind, OverrideLink
+from ledger.questions.inspecting.overrides import Override, changes_by, changes_in
 from ledger.questions.organising.directory import directory
-from ledger.questions.supposing.foreseen import before_and_after
+from ledger.questions.supposing.previews import before_and_after
 
 _LATELY = timedelta(days=60)
 """A season counts as in use if it had an event within this period."""
@@ -89,11 +83,11 @@ class OverrideView(Value):
     """Whether `deed` ends with an act of the bodies in `over`."""
 
     @property
-    def on_pages(self) -> str:
+    def anonymous_description(self) -> str:
         """Its sentence, in which the other bodies have no name."""
-        return self.naming("nơi khác")
+        return self.describe("nơi khác")
 
-    def naming(self, others: str) -> str:
+    def describe(self, others: str) -> str:
         """Return its description, with `others` as the name of the overridden organisations.
 
         The wording shows if the author had itself entered the overridden event on their behalf.
@@ -177,7 +171,7 @@ def override_views(
     """Return views of overrides, with their effects and their events' unerased texts."""
     on = reckoning.valid_on or ledger.today()
     links = [link for change in changes for link in change.links]
-    events = [r for link in links for r in (link.event, link.earlier, link.rested) if r]
+    events = [r for link in links for r in (link.event, link.earlier, link.dependent) if r]
     events += [r for change in changes for r in change.objections]
     histories = reckoning.histories(
         sorted({r.stream for r in events}), whole=True, undated=True
@@ -195,7 +189,7 @@ def override_views(
             kind=link.kind,
             event=view(link.event),
             earlier=fact(link.earlier),
-            rested=fact(link.rested),
+            rested=fact(link.dependent),
         )
 
     return tuple(
@@ -204,13 +198,13 @@ def override_views(
             position=change.event.position,
             strong=is_strong(reckoning, change, on),
             by=change.by,
-            says=override_said(change),
-            over=change.over,
+            says=describe_override(change),
+            over=change.overridden_bodies,
             units=change.units,
             clusters=change.clusters,
             objections=tuple(map(view, change.objections)),
             deed=override_deed(change),
-            of_others=is_of_others(change),
+            of_others=names_other_body(change),
             steps=tuple(map(step_view, change.links)),
             effects=tuple(
                 OverrideChange(kind=effect.kind, unit=effect.unit, says=effect.says)
@@ -222,7 +216,7 @@ def override_views(
 
 
 def overrides_foreseen(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[OverrideView, ...]:
-    """Return the overrides that a previewed command's `events` would cause if recorded."""
+    """Return the overrides, except harmless ones, that a previewed command would cause."""
     if not events:
         return ()
     _, reckoning = before_and_after(ledger, events)
@@ -240,10 +234,11 @@ def bodies_concerned(override: Override) -> set[str]:
     These are the authors that it overrides, the units that it is about, and the approver of
     an erasure, but never its own author.
     """
+    # CONTESTED is an entry made on an organisation's behalf, to which somebody has objected.
     units = () if override.kinds == ("CONTESTED",) else override.units
     facts = override.event.facts
     approving = [facts.approver.body] if type(facts) is ErasureOrdered else []
-    return {*override.over, *units, *approving} - {override.by.body}
+    return {*override.overridden_bodies, *units, *approving} - {override.by.body}
 
 
 def overrides_of_body(
@@ -251,34 +246,37 @@ def overrides_of_body(
 ) -> list[Override]:
     """Return the overrides that concern an organisation, one per command, the latest first.
 
-    Merely clerical ones come last. Of an undone correction, only the undoing is returned.
+    Clerical ones come last, unless the organisation is among their gaining or losing units. Of an
+    undone correction, only the undoing is returned. Merely CONTESTED entries are left out.
     """
-    in_cluster = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
-    streams = [Unit.stream_id(body)] if in_cluster else None
-    acts = {
+    is_only_a_unit = {*roles} <= {Role.MEMBER, Role.HEAD, Role.DEPUTY}
+    streams = [Unit.stream_id(body)] if is_only_a_unit else None
+    by_command = {
         change.entry: change
         for season in seasons
         for change in changes_in(reckoning, season, streams)
         if body in bodies_concerned(change) and change.kinds != ("CONTESTED",)
     }
-    in_order = sorted(acts.values(), key=lambda change: change.event.position)
-    is_valid = {change.undone_entry: change.undoes.is_again for change in in_order if change.undoes}
-    return sorted(
-        (change for act, change in acts.items() if is_valid.get(act, True)),
-        key=lambda change: (
-            change.is_clerical and body not in change.losing | change.gaining,
-            -change.event.position,
-        ),
-    )
+    # The last undo or redo of a correction decides whether it is in force.
+    in_order = sorted(by_command.values(), key=lambda change: change.event.position)
+    in_force = {change.undone_entry: change.undoes.is_redo for change in in_order if change.undoes}
+
+    def rank(change: Override) -> tuple[bool, int]:
+        is_minor = change.is_clerical and body not in change.losing_units | change.gaining_units
+        return is_minor, -change.event.position
+
+    current = (change for command, change in by_command.items() if in_force.get(command, True))
+    return sorted(current, key=rank)
 
 
 def seasons_in_use(ledger: Ledger) -> list[str]:
     """Return the two latest seasons, and those in which something was recorded lately."""
     listing = directory(ledger)
     seasons = [entry.season for entry in listing.seasons]
-    if not seasons[2:]:
+    latest, older = seasons[:2], seasons[2:]
+    if not older:
         return seasons
     since, _ = ledger.cut(listing.as_of.recorded_at - _LATELY)
     query = "select distinct season from reading.event where at_position > %s"
     active_seasons = set(ledger.column(query, (since.position,)))
-    return [*seasons[:2], *(season for season in seasons[2:] if season in active_seasons)]
+    return [*latest, *(season for season in older if season in active_seasons)]

@@ -1,7 +1,9 @@
 """The signal OVERTURNED: a reviewer's deduction decided an award, and the council undid it.
 
-Once the council returns points, the deduction (cut) may no longer affect an award, so other
-signals stop reporting it. This one keeps it on the list, against the organisation that made it.
+A signal is a computed hint of an irregularity, listed for inspectors. Once the council returns
+points, the deduction (cut) may no longer affect an award, so other signals stop reporting it.
+This one keeps it on the list, against the organisation that made it. A «stake» says what some
+points decide for a unit, and its `rank` is that of the highest award concerned, from 0.
 """
 
 from collections import defaultdict
@@ -19,7 +21,7 @@ from ledger.inspection.signals.view import (
     SignalKind,
     SignalView,
 )
-from ledger.rulebook.unitemised import above, codes_below
+from ledger.rulebook.unitemised import codes_below, enclosing_groups
 
 OVERTURNED = SignalKind(
     "OVERTURNED",
@@ -39,11 +41,15 @@ def overturned_signals(record: ClusterRecord) -> Iterator[SignalView]:
         returns = [change for change in unit.changes if _is_returned_by_council(unit, change)]
         cuts_by: dict[str, list[ScoreChange]] = defaultdict(list)
         for cut in unit.judged_changes:
-            if cut.points < 0 and any(_answers(unit, back, cut) for back in returns):
+            if cut.points < 0 and any(_returns_points_of(unit, back, cut) for back in returns):
                 cuts_by[cut.event.author.body].append(cut)
         for author, cuts in cuts_by.items():
-            answers = [back for back in returns if any(_answers(unit, back, cut) for cut in cuts)]
-            if author != unit.code and (signal := _signal(record, unit, author, cuts, answers)):
+            returns_of_cuts = [
+                back for back in returns if any(_returns_points_of(unit, back, cut) for cut in cuts)
+            ]
+            if author != unit.code and (
+                signal := _signal(record, unit, author, cuts, returns_of_cuts)
+            ):
                 yield signal
 
 
@@ -57,14 +63,14 @@ def _is_returned_by_council(unit: UnitRecord, change: ScoreChange) -> bool:
         for other in unit.changes
         if (other.criterion, -other.points) == (change.criterion, change.points)
     ]
-    is_of_reprimand = bool(undone) and all(cut.deduction for cut in undone)
+    is_of_reprimand = bool(undone) and all(cut.is_deduction for cut in undone)
     return change.points > 0 and not is_of_reprimand
 
 
-def _answers(unit: UnitRecord, back: ScoreChange, cut: ScoreChange) -> bool:
+def _returns_points_of(unit: UnitRecord, back: ScoreChange, cut: ScoreChange) -> bool:
     """Return whether `back` returned points after `cut`, on an overlapping criterion."""
     groups, code = unit.card.groups, cut.criterion
-    overlapping = {code, *above(groups, code), *codes_below(groups, code)}
+    overlapping = {code, *enclosing_groups(groups, code), *codes_below(groups, code)}
     return back.event.order > cut.event.order and back.criterion in overlapping
 
 
@@ -73,12 +79,13 @@ def _signal(
     unit: UnitRecord,
     author: str,
     cuts: Sequence[ScoreChange],
-    answers: Sequence[ScoreChange],
+    returns: Sequence[ScoreChange],
 ) -> SignalView | None:
     """Return the signal; None if neither the returned points nor the rest decide an award."""
     cut_points = -points_of(cuts)
     lines = [cut.criterion for cut in cuts]
-    returned_points = min(points_of(answers), cut_points)
+    returned_points = min(points_of(returns), cut_points)
+    # Ask what would change without the points that were returned, and with those still cut.
     stakes = [
         record.stakes.of_points(unit, part, lines)
         for part in (returned_points, returned_points - cut_points)
@@ -88,7 +95,7 @@ def _signal(
     if rank is None:
         return None
     affected_units = {row.unit for stake in stakes if stake.table for row in stake.table.rows}
-    signal = OVERTURNED.seen(
+    signal = OVERTURNED.signal(
         phrase(
             "{author} giảm {taken} điểm của {unit} ngày {day}; Hội đồng trả lại "
             "{returned} điểm ngày {returned_on}.",
@@ -97,15 +104,16 @@ def _signal(
             unit=unit.name,
             day=cuts[-1].on,
             returned=returned_points,
-            returned_on=answers[-1].on,
+            returned_on=returns[-1].on,
         ),
         cluster=record.code,
         units=[author, unit.code] if author in record.members else [unit.code],
         about=[author, unit.code],
-        positions=(change.position for change in (*cuts, *answers)),
+        positions=(change.position for change in (*cuts, *returns)),
         strong=author in affected_units,
         points=cut_points,
-        figures=unit.figures((*cuts, *answers)),
+        figures=unit.figures((*cuts, *returns)),
     )
+    # The section of the inspectors' list: only a threshold is crossed, or an award changes.
     part = CROSSES_MARK if rank == NO_AWARD else MOVES_AWARD
     return replace(signal, listed=True, priority=(part, rank))

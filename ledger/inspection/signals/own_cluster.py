@@ -1,7 +1,8 @@
 """The signal OWN_CLUSTER: the council's secretariat entered events for its own competitors.
 
 The secretariat (standing body) may record events on behalf of others. That is a conflict of
-interest in a cluster in which it competes as a unit itself.
+interest in a cluster (a group of competing units) in which it is a unit itself. A signal is a hint
+for inspectors.
 """
 
 from collections.abc import Iterator
@@ -11,7 +12,7 @@ from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
-from ledger.questions.inspecting.corrected import first_acts
+from ledger.questions.inspecting.corrections import original_entry_key
 
 OWN_CLUSTER = SignalKind(
     "OWN_CLUSTER",
@@ -21,13 +22,13 @@ OWN_CLUSTER = SignalKind(
 )
 
 
-def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
+def own_cluster_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for such a cluster; strong if an entry changed somebody's points."""
-    for unit in (unit for unit in record.units.values() if unit.code in record.bodies):
+    for unit in (unit for unit in record.units.values() if unit.code in record.council_bodies):
         entries = {event.position: event for event in _entered_for_others(record, unit.code)}
         if not entries:
             continue
-        acts = {*map(first_acts(entries.values()), entries.values())}
+        acts = {*map(original_entry_key(entries.values()), entries.values())}
         point_changes = [
             change
             for member in record.units.values()
@@ -35,7 +36,7 @@ def own_cluster(record: ClusterRecord) -> Iterator[SignalView]:
             if change.position in entries
         ]
         changes = phrase(", trong đó có {count} lần đổi điểm", count=len(point_changes))
-        yield OWN_CLUSTER.seen(
+        yield OWN_CLUSTER.signal(
             phrase(
                 "{unit} là Thường trực Hội đồng, cùng thi đua ở {cluster} và đã ghi thay "
                 "{count} việc ở đây{changes}.",
@@ -59,11 +60,12 @@ def _entered_for_others(record: ClusterRecord, body: str) -> Iterator[AnyRecorde
         for event in events:
             if not (event.entered_for and event.by.body == body):
                 continue
-            parts = stream.split("/")
+            parts = stream.split("/")  # a season's stream is `kind/season/codes…`
+            # A cluster's own stream spans seasons, so an event for its head counts by its date.
             is_of_season = parts[1] == dossier.code or (
                 event.represented is Role.HEAD
                 and stream == dossier.cluster.stream
-                and event.on == dossier.season.within(event.on)
+                and event.on == dossier.season.clamp_date(event.on)
             )
             if is_of_season and codes & {*parts[2:], event.entered_for, *event.facts.concerns()}:
                 yield event

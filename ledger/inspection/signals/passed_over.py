@@ -1,7 +1,11 @@
 """The signal PASSED_OVER: a unit is nominated, and eligible units with more points are not.
 
-A nomination has no field for a reason. The cluster's ballot counts as one, and so does what the
-author wrote on the preview (check) page before recording it.
+A signal is a hint for inspectors, computed from events. A cluster of competing units nominates some
+of them for an award (`level` is its code). Units are compared by their `_share`: points in per cent
+of their own scale. An event's `order` sorts it by when it happened, not by when it was entered.
+
+A unit that got fewer votes in the cluster's ballot does not count as passed over. A nomination has
+no field for a reason; what the author wrote on the preview (check) page counts as one.
 """
 
 from collections import defaultdict
@@ -21,7 +25,7 @@ from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalFigure, SignalKind, SignalView
 from ledger.kernel.events import Recorded
 from ledger.questions.disagreements.moved_places import carries_out
-from ledger.questions.inspecting.corrected import is_reasoned
+from ledger.questions.inspecting.corrections import has_given_reason
 from ledger.questions.quotations import award_name
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import Regulation
@@ -34,25 +38,27 @@ PASSED_OVER = SignalKind(
 )
 
 
-class _Passing(NamedTuple):
+class _SkippingNomination(NamedTuple):
     """A nomination, with the units that it passed over, the best first."""
 
     nomination: Recorded[AwardNominated]
     unit: UnitRecord
-    passed: list[UnitRecord]
+    passed_over: list[UnitRecord]
 
 
-def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
+def passed_over_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """Yield one signal for each award; weak if each such nomination has a reason.
 
     `units` are the nominated ones, the lowest first, then those passed over.
     """
-    by_level: dict[str, list[_Passing]] = defaultdict(list)
-    for passing in _passings(record):
+    by_level: dict[str, list[_SkippingNomination]] = defaultdict(list)
+    for passing in _skipping_nominations(record):
         by_level[passing.nomination.facts.level].append(passing)
     for level, passings in by_level.items():
         without_reason = [
-            passing for passing in passings if not is_reasoned(passing.nomination, record.reasoned)
+            passing
+            for passing in passings
+            if not has_given_reason(passing.nomination, record.reasoned_commands)
         ]
         nomination, unit, passed_units = min(
             without_reason or passings, key=lambda passing: _share(passing.unit)
@@ -61,11 +67,11 @@ def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
             member.code: member.total_at(nomination.order) for member in (unit, *passed_units)
         }
         award, best = award_name(record.rules, level), passed_units[0]
-        yield PASSED_OVER.seen(
+        yield PASSED_OVER.signal(
             phrase(
                 "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {count} đơn vị đủ điều "
                 "kiện, cao nhất là {best} ({best_total} điểm); {reason}."
-                if passed_units[1:]
+                if len(passed_units) > 1
                 else "{unit} ({total} điểm) được suy tôn {award}, bỏ qua {best} ({best_total} "
                 "điểm) cũng đủ điều kiện; {reason}.",
                 unit=unit.name,
@@ -91,15 +97,16 @@ def passed_over(record: ClusterRecord) -> Iterator[SignalView]:
         )
 
 
-def _passings(record: ClusterRecord) -> Iterator[_Passing]:
+def _skipping_nominations(record: ClusterRecord) -> Iterator[_SkippingNomination]:
     """Yield the nominations that passed over a unit which stood higher then, and still does."""
     rules, members, votes = record.rules, record.result.units, record.result.votes
-    units = sorted((u for u in record.units.values() if not u.left), key=_share, reverse=True)
+    units = sorted((u for u in record.units.values() if not u.has_left), key=_share, reverse=True)
     rulings = defaultdict(list)
-    for decision in record.dossier.of(CouncilDecisionIssued, "dispute"):
+    for decision in record.dossier.events_of(CouncilDecisionIssued, "dispute"):
         rulings[decision.facts.matter.level].append(decision)
     for event, unit in nominations(record):
         level = event.facts.level
+        # A nomination that implements the council's ruling on a dispute is not suspect.
         if any(
             ruling.order < event.order and carries_out(ruling.facts, ruling.stream, event)
             for ruling in rulings[level]
@@ -116,7 +123,7 @@ def _passings(record: ClusterRecord) -> Iterator[_Passing]:
                 if not is_outvoted:
                     passed_units.append(other)
         if passed_units:
-            yield _Passing(event, unit, passed_units)
+            yield _SkippingNomination(event, unit, passed_units)
 
 
 def _ranked_above(
@@ -137,11 +144,15 @@ def _share(unit: UnitRecord) -> Decimal:
 
 def _is_left_out(unit: UnitRecord, award: Award, level: str, rules: Regulation) -> bool:
     """Return whether a unit is eligible, but not put forward for this award or a higher one."""
+    # Awards form a ladder, the highest first. Titles (`beside`) are held outside that ladder.
     higher = [rule.code for rule in rules.awards[: rules.rank[level] + 1] if not rule.beside]
     proposals = {code for _, code in award.proposals}
     for code in [level] if level in rules.titles else higher:
-        if award.is_nominated(code) or code in proposals | award.ended or award.granted(code):
+        if award.is_nominated(code) or code in proposals | award.ended or award.is_granted(code):
             return False
     facts = unit.facts._replace(points=unit.total, scale=unit.card.scale.total)
     grounds = UnitGrounds(facts, rules)
-    return grounds.admits(level) and grounds.at_best(level)[1] == level
+    if not grounds.qualifies_for(level):
+        return False
+    _, award_after_downgrade = grounds.at_best(level)  # if all unknown facts turn out well
+    return award_after_downgrade == level

@@ -17,7 +17,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.catalogue import signals_in
-from ledger.inspection.signals.overriding import override_signals
+from ledger.inspection.signals.override_signals import override_signals
 from ledger.inspection.signals.record import SeasonRecord, season_record
 from ledger.inspection.signals.view import SignalView
 from ledger.journal.journal import Cut
@@ -30,10 +30,10 @@ from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.inspecting.document import units_citing
 from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.inspecting.signatures import cited_pdfs
-from ledger.questions.supposing.foreseen import unit_of
+from ledger.questions.supposing.previews import unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
 
-_CITERS = 4
+_MOST_CITING_UNITS = 4
 """The most units to look up per evidence file; one cited by this many is a shared table."""
 
 
@@ -70,10 +70,12 @@ def signals(
     reckoning = ledger.reckoning(cut)
     record = read_record(ledger, reckoning, season, cluster)
     year = reckoning.state(Season, season)
-    rules = ledger.regulations.of(year, record.on)
+    rules = ledger.regulations.for_season(year, record.on)
     other_streams = streams_outside_seasons([rules.id], record.clusters, record.units)
     unsorted_signals = signals_in(reckoning, record, cited_pdfs(ledger, season, cut, other_streams))
-    sorted_signals = in_order(reckoning, unsorted_signals, changes_in(reckoning, season), record.on)
+    sorted_signals = rank_with_overrides(
+        reckoning, unsorted_signals, changes_in(reckoning, season), record.on
+    )
     return SignalsView(
         as_of=cut_view(point_in_time), valid_on=valid_on, season=season, cluster=cluster,
         on=record.on, regulation=rules.id,
@@ -82,7 +84,7 @@ def signals(
     )  # fmt: skip
 
 
-def in_order(
+def rank_with_overrides(
     reckoning: Reckoning, candidates: Sequence[SignalView], overrides: Sequence[Override], on: date
 ) -> list[SignalView]:
     """Add the signals of the strong overrides to `candidates`, and sort all by importance."""
@@ -111,11 +113,11 @@ def read_record(
                 "năm thi đua {season} không có cụm, khối {cluster}", season=season, cluster=cluster
             ),
             field="cluster",
-        ).among(Cluster.stream_prefix(), cluster)
+        ).with_missing_code(Cluster.stream_prefix(), cluster)
     return record
 
 
-def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
+def signals_of_preview(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
     """Return the strong signals that a previewed command would create or enlarge.
 
     `events` are the command's events, not yet recorded. Only the clusters of the units that
@@ -130,7 +132,7 @@ def signals_raised(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Signa
     season = STREAMS[kind_of(stream)].part(stream, "season")
     only = {
         *filter(None, map(unit_of, unit_events)),
-        *units_citing(ledger, season, unit_events, _CITERS),
+        *units_citing(ledger, season, unit_events, _MOST_CITING_UNITS),
     }
 
     def strong(reckoning: Reckoning) -> list[SignalView]:

@@ -19,11 +19,11 @@ from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import LOCKED, CardStage
+from ledger.aggregates.scorecard import LOCKED_STAGES, CardStage
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.inspection.signals.changes import UnitRecord, unit_record
-from ledger.inspection.signals.stake import Stakes
+from ledger.inspection.signals.stake import StakeCalculator
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
@@ -31,21 +31,21 @@ from ledger.projections.entry_keys import EntryKey, entry_keys
 from ledger.projections.rosters import rosters
 from ledger.projections.versions import FactVersions, figures_of
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
-from ledger.questions.inspecting.corrected import reasoned_acts
-from ledger.questions.inspecting.overrides import clerical_acts
-from ledger.questions.scoring.reprimand_states import Listed, listed_papers
+from ledger.questions.inspecting.corrections import acts_with_reason
+from ledger.questions.inspecting.overrides import clerical_entry_keys
+from ledger.questions.scoring.reprimand_states import Listed, listed_reprimands
 from ledger.questions.supposing.effect import ClusterEvents, cluster_events
-from ledger.questions.supposing.foreseen import unit_of
+from ledger.questions.supposing.previews import unit_of
 from ledger.questions.working_year.dossier import Dossier, cluster_dossier
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.tariffs import reprimand_price
 
 _NOT_ASSESSED = frozenset({"NOT_ASSESSED", "CARRIED"})
-_PAST_REVIEW = LOCKED | {CardStage.REVIEWED}
+_PAST_REVIEW = LOCKED_STAGES | {CardStage.REVIEWED}
 
 
 class ScoredTable(NamedTuple):
-    """The leaves of an issued version of criteria, and the units that scored themselves by it."""
+    """The scored criteria (`leaves`) of one version, and the units that self-scored by it."""
 
     leaves: tuple[Criterion, ...]
     units: Sequence[UnitRecord]
@@ -55,11 +55,13 @@ class ScoredTable(NamedTuple):
 
 @dataclass(frozen=True, kw_only=True)
 class ClusterRecord:
-    """A cluster as of a day; `head` and `deputy` led it during the review.
+    """A cluster as of a day; `head` and `deputy` are the units that led it during the review.
 
     `members` are the units whose last cluster it is, `units` those of them with a self-score.
-    `names` and `histories` cover the units and streams that `outcomes` tell of. `reasoned` are the
-    commands whose author gave a reason on the check page, `bodies` those that the council named.
+    `dossier` has the valid events of its season. `names` (by unit) and `histories` (by stream)
+    cover whatever appears in `outcomes`. `reasoned_commands` are the keys of commands whose author
+    explained them when warned of a signal. `council_bodies` are the organisations that the
+    council's events name, such as its secretariat.
     """
 
     code: str
@@ -76,48 +78,60 @@ class ClusterRecord:
     outcomes: Mapping[str, OutcomeHistory]
     names: Mapping[str, str]
     histories: Mapping[str, Sequence[AnyRecorded]]
-    reasoned: Collection[object]
-    bodies: Collection[str | None]
-    clerical: Collection[object] = ()
+    reasoned_commands: Collection[object]
+    council_bodies: Collection[str | None]
+    clerical_commands: Collection[object] = ()
     """Keys of commands that only fixed a typo against a document, before anything relied on it."""
 
     @cached_property
-    def stakes(self) -> Stakes:
+    def stakes(self) -> StakeCalculator:
         """The calculator of what given changes decide for a unit: an award, a rank or nothing."""
-        return Stakes(self.result, self.events, self.names)
+        return StakeCalculator(self.result, self.events, self.names)
 
     @cached_property
-    def reviewed(self) -> tuple[UnitRecord, ...]:
+    def reviewed_units(self) -> tuple[UnitRecord, ...]:
         """The units whose review is over."""
         units = self.units.values()
         return tuple(u for u in units if _PAST_REVIEW & {u.card.stage, u.card.closed_from})
 
     @cached_property
-    def late(self) -> Collection[int]:
-        """The positions of changes after the notice of a result, and of corrections."""
+    def late_positions(self) -> Collection[int]:
+        """The positions of reviewers' unprompted changes after a notice, and of corrections."""
         steps = (step for history in self.outcomes.values() for step in history.steps)
-        late = {c.position for unit in self.units.values() for c in unit.changes if c.late}
-        return late | {self.present(r) for step in steps if step.corrector for r in step.events}
+        late = {c.position for unit in self.units.values() for c in unit.changes if c.is_late}
+        return late | {
+            self.current_position(event)
+            for step in steps
+            if step.corrector
+            for event in step.events
+        }
 
     @cached_property
-    def at_tariff(self) -> Collection[int]:
+    def tariff_positions(self) -> Collection[int]:
         """The positions of events that deducted exactly the regulation's price for reprimands."""
         positions = set[int]()
         for unit in self.units.values():
-            prices = defaultdict(list)
-            for paper in (paper for paper in unit.papers if paper.deductions):
-                prices[paper.deductions[0]].append(reprimand_price(self.rules, paper.kind))
-            exact = {d.position for d, due in prices.items() if all(due) and d.points == sum(due)}
-            positions |= exact - {c.position for c in unit.changes if not c.deduction}
+            # One deduction can be for several reprimands, whose prices then add up.
+            prices_by_deduction = defaultdict(list)
+            for paper in (paper for paper in unit.reprimands if paper.deductions):
+                first_deduction = paper.deductions[0]
+                prices_by_deduction[first_deduction].append(reprimand_price(self.rules, paper.kind))
+            at_tariff = {
+                deduction.position
+                for deduction, prices in prices_by_deduction.items()
+                if all(prices) and deduction.points == sum(prices)
+            }
+            other_changes = {change.position for change in unit.changes if not change.is_deduction}
+            positions |= at_tariff - other_changes
         return positions
 
-    def present(self, event: AnyRecorded) -> int:
+    def current_position(self, event: AnyRecorded) -> int:
         """Return the position of an event's current version, after any corrections."""
-        return self._versions.present(event).position
+        return self._versions.latest_version(event).position
 
     def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
-        """Return whether a correction changed `event`'s figures after the command of `since`."""
-        versions = self._versions.of(self._versions.present(event))
+        """Return whether a correction changed `event`'s numbers after the command of `since`."""
+        versions = self._versions.versions_up_to(self._versions.latest_version(event))
         earlier = [
             version
             for version in versions
@@ -127,8 +141,8 @@ class ClusterRecord:
         return bool(earlier) and figures_of(earlier[-1]) != figures_of(versions[-1])
 
     def is_clerical(self, event: AnyRecorded) -> bool:
-        """Return whether an event belongs to one of the `clerical` corrections."""
-        return self._entry_of(event) in self.clerical
+        """Return whether an event belongs to one of the `clerical_commands` corrections."""
+        return self._entry_of(event) in self.clerical_commands
 
     @cached_property
     def _entry_of(self) -> EntryKey:
@@ -158,8 +172,8 @@ class SeasonRecord:
 def season_record(
     reckoning: Reckoning, season: str, on: date, only: Collection[str] | None = None
 ) -> SeasonRecord:
-    """Return the record of an open season; with `only`, just the clusters of these units."""
-    homes = _homes(reckoning, season, on)
+    """Return the record of an existing season; with `only`, just these units' clusters."""
+    homes = _cluster_by_unit(reckoning, season, on)
     codes = {*homes.values()} if only is None else {homes[unit] for unit in only if unit in homes}
     return SeasonRecord(
         season, on, {c: cluster_record(reckoning, season, c, on) for c in sorted(codes)}
@@ -170,20 +184,21 @@ def season_record(
 def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) -> ClusterRecord:
     """Return the record of a cluster that has members, under the regulation of the day."""
     dossier = cluster_dossier(reckoning, season, cluster, on)
-    homes = _homes(reckoning, season, on)
-    rules, day = dossier.rules, dossier.season.within(on)
-    roster = rosters(reckoning, season, on)[cluster]
+    homes = _cluster_by_unit(reckoning, season, on)
+    rules = dossier.rules
+    day = dossier.season.clamp_date(on)
+    roster = rosters(reckoning, season, on)[cluster]  # pairs: a unit, the day it left or None
     result = replace(cluster_result(reckoning, season, cluster, rules), members=roster)
     members = sorted(unit for unit, _ in roster if homes[unit] == cluster)
 
     outcomes = cluster_outcomes(reckoning, season, cluster, on, False)  # noqa: FBT003 — without reviews
-    acts = [
+    outcome_events = [
         event for history in outcomes.values() for step in history.steps for event in step.events
     ]
-    unit_codes = {*members, *outcomes, *filter(None, map(unit_of, acts))}
+    unit_codes = {*members, *outcomes, *filter(None, map(unit_of, outcome_events))}
     names = {unit: reckoning.state(Unit, unit).names.on(day) for unit in unit_codes}
     inquiries = reckoning.histories([Inquiries.stream_id(season, unit) for unit in members])
-    reasoned_commands = reasoned_acts(
+    reasoned_commands = acts_with_reason(
         event for history in inquiries.values() for event in standing(history)
     )
     papers = _papers(reckoning, season)
@@ -198,10 +213,14 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
         if (card := result.units[unit].card).submitted_at and card.outcome not in _NOT_ASSESSED
     }  # fmt: skip
 
-    days = (change.on for unit in units.values() for change in unit.judged_changes)
+    # Leaders can change, so take those in office at the reviewers' last change of points.
+    review_days = (change.on for unit in units.values() for change in unit.judged_changes)
     state = dossier.cluster
-    review_day = dossier.season.within(max(days, default=day))
-    is_mended = any(event.corrects or type(event.facts) is EnteredInError for event in acts)
+    review_day = dossier.season.clamp_date(max(review_days, default=day))
+    # Clerical commands are looked up only if something was corrected or voided.
+    is_corrected = any(
+        event.corrects or type(event.facts) is EnteredInError for event in outcome_events
+    )
     council = reckoning.state(Council, dossier.season.council)
     return ClusterRecord(
         code=cluster, name=state.names.on(day), head=state.holder("HEAD", review_day, season),
@@ -209,15 +228,15 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
         events=cluster_events(reckoning, season, cluster),
         dossier=dossier, members=members, units=units, tables=[*_tables(reckoning, units.values())],
         outcomes=outcomes, names=names,
-        histories=reckoning.histories([*{event.stream for event in acts}]),
-        reasoned=reasoned_commands,
-        bodies={getattr(event.facts, "body", None) for event in council.past},
-        clerical=clerical_acts(reckoning, season, cluster) if is_mended else (),
+        histories=reckoning.histories([*{event.stream for event in outcome_events}]),
+        reasoned_commands=reasoned_commands,
+        council_bodies={getattr(event.facts, "body", None) for event in council.past},
+        clerical_commands=clerical_entry_keys(reckoning, season, cluster) if is_corrected else (),
     )  # fmt: skip
 
 
 @reckoned
-def _homes(reckoning: Reckoning, season: str, on: date) -> Mapping[str, str]:
+def _cluster_by_unit(reckoning: Reckoning, season: str, on: date) -> Mapping[str, str]:
     """Return the cluster of each unit; one that changed its cluster counts in the last."""
     clusters = reckoning.states(Cluster)
     stays = sorted(
@@ -243,7 +262,7 @@ def _tables(reckoning: Reckoning, units: Iterable[UnitRecord]) -> Iterator[Score
 
 @reckoned
 def _papers(reckoning: Reckoning, season: str) -> Mapping[str, list[Listed]]:
-    """Return by unit the reprimands of the season's council."""
+    """Return by unit the reprimands from all seasons of this season's council."""
     seasons = reckoning.states(Season)
     council_seasons = {
         code for code, year in seasons.items() if year.council == seasons[season].council
@@ -252,13 +271,15 @@ def _papers(reckoning: Reckoning, season: str) -> Mapping[str, list[Listed]]:
     batches = reckoning.histories(
         [s for s in streams if ReprimandBatch.part(s, "season") in council_seasons]
     )
-    return listed_papers(batches, seasons)
+    return listed_reprimands(batches, seasons)
 
 
 def _first_disputes(dossier: Dossier) -> Mapping[str, dict[str, int]]:
-    """Return by unit and line the position of the unit's first disagreement on it."""
+    """Return by unit and criterion the position of the unit's first objection to its own points."""
     first: dict[str, dict[str, int]] = defaultdict(dict)
-    for event in sorted(dossier.of(DisagreementRaised, "dispute"), key=lambda r: r.stands_at):
+    for event in sorted(
+        dossier.events_of(DisagreementRaised, "dispute"), key=lambda r: r.stands_at
+    ):
         matter = event.facts.matter
         if matter.criterion and matter.unit in {None, matter.raised_by}:
             first[matter.raised_by].setdefault(matter.criterion, event.stands_at)

@@ -1,8 +1,11 @@
 """The signal RIVAL: the review lowered a close competitor to below the reviewer's own unit.
 
-The cluster's head reviews all units. The rival's self-score was at or just above the head's. It
-lost the most points of all members, or its loss gives the head's unit an award. Limits in
-points are on a scale of 1000.
+A signal is a suspicious pattern for an inspector to check. The cluster's head is a competing unit
+that also reviews all members' self-scores (`card.own`). The rival's self-score was at or just above
+the head's. It lost the most points of all members, or its loss gives the head's unit an award.
+
+"Judged" changes are the reviewer's own, not deductions for reprimands, and their "stake" is how
+the result would differ without them. Limits in points are on a scale of 1000.
 """
 
 from collections.abc import Iterator
@@ -28,7 +31,7 @@ LEAST_CUT = 10
 """A strong signal needs a loss of at least this many points."""
 
 
-def rival(cluster: ClusterRecord) -> Iterator[SignalView]:
+def rival_signals(cluster: ClusterRecord) -> Iterator[SignalView]:
     """Yield a signal for such a unit; `units` are the rival, then the head's."""
     head = cluster.units.get(cluster.head or "")
     if head is None or not head.card.own:
@@ -40,7 +43,7 @@ def rival(cluster: ClusterRecord) -> Iterator[SignalView]:
         if other is not head and _self_score_share(other) >= _self_score_share(head)
     ]
     for unit in sorted(above, key=_self_score_share)[:NEAREST]:
-        if unit.net < 0 and (signal := _overtaking_signal(cluster, unit, head)):
+        if unit.net_change < 0 and (signal := _overtaking_signal(cluster, unit, head)):
             yield signal
 
 
@@ -51,16 +54,19 @@ def _self_score_share(unit: UnitRecord) -> Decimal:
 def _overtaking_signal(
     cluster: ClusterRecord, unit: UnitRecord, head: UnitRecord
 ) -> SignalView | None:
-    others = [u for u in cluster.units.values() if u is not unit and u is not head]
-    nets = [u.lasting(u.judged_changes)[1] for u in others]  # without what the council gave back
-    if not nets or median(nets) - unit.net < unit.on_scale(UNDER_MEDIAN):
+    """Return the signal if `unit` lost unusually much, and only therefore is behind the head."""
+    others = [other for other in cluster.units.values() if other is not unit and other is not head]
+    lasting_changes = (other.unreversed(other.judged_changes) for other in others)
+    lasting_nets = [net for _changes, net in lasting_changes]  # without what was given back
+    if not lasting_nets or median(lasting_nets) - unit.net_change < unit.on_scale(UNDER_MEDIAN):
         return None
     stake = cluster.stakes.of_changes(unit, unit.judged_changes)
-    is_most = unit.net <= min(nets)
-    if not (is_most or head.code in stake.losers):
+    has_largest_lasting_loss = unit.net_change <= min(lasting_nets)
+    if not (has_largest_lasting_loss or head.code in stake.losers):
         return None
-    without = unit.per_cent(stake.without or NO_POINTS)
-    if not unit.per_cent(unit.total) < head.per_cent(head.total) <= without:
+    share_without_cuts = unit.per_cent(stake.total_without or NO_POINTS)
+    was_overtaken = unit.per_cent(unit.total) < head.per_cent(head.total) <= share_without_cuts
+    if not was_overtaken:
         return None
     lead = (_self_score_share(unit) - _self_score_share(head)) * unit.card.scale.total / 100
     comparison = phrase(
@@ -71,24 +77,24 @@ def _overtaking_signal(
         points=lead.quantize(NO_POINTS),
     )
     # Another member may have been cut by more, and have got the points back from the council.
-    is_deepest = all(unit.net <= other.net for other in others)
+    was_cut_most = all(unit.net_change <= other.net_change for other in others)
     # Where no quota is recorded, only the grants show that the rank decided an award.
-    decides = stake.is_award or cluster.stakes.got_less(unit, head)
-    cut = -unit.net
-    most = phrase(", nhiều nhất trong các thành viên") if is_deepest else ""
-    return RIVAL.seen(
+    decides_award = stake.is_award or cluster.stakes.was_granted_less(unit, head)
+    cut = -unit.net_change
+    cut_most_note = phrase(", nhiều nhất trong các thành viên") if was_cut_most else ""
+    return RIVAL.signal(
         phrase(
             "{unit} tự chấm {claimed}, bị giảm {cut} điểm{most}, và nay xếp sau.",
             unit=unit.name,
             claimed=comparison,
             cut=cut,
-            most=most,
+            most=cut_most_note,
         ),
         cluster=cluster.code,
         units=[unit.code, head.code],
         positions=(change.position for change in unit.judged_changes),
-        strong=decides and cut >= max(unit.on_scale(LEAST_CUT), -2 * min(nets)),
+        strong=decides_award and cut >= max(unit.on_scale(LEAST_CUT), -2 * min(lasting_nets)),
         points=cut,
         stake=stake,
-        figures=(*unit.among([head, *others]), *unit.figures(unit.judged_changes)),
+        figures=(*unit.peer_figures([head, *others]), *unit.figures(unit.judged_changes)),
     )

@@ -8,11 +8,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import combinations, product
 
-from ledger.aggregates.paper import same_paper
+from ledger.aggregates.document_register import is_same_document
 from ledger.english.phrases import phrase
-from ledger.inspection.signals.self_scores import SentScore
+from ledger.inspection.signals.self_scores import ComparableSelfScore
 from ledger.inspection.signals.view import SignalKind, SignalView
-from ledger.kernel.values import DocumentRef, fold_marks
+from ledger.kernel.values import DocumentRef, fold_accents
 
 SAME_FILE = SignalKind(
     "SAME_FILE",
@@ -25,7 +25,7 @@ _KEY_DIGITS = 16
 """How many hex digits of the file's hash go into the signal's key."""
 
 
-def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
+def same_file_signals(scores: Sequence[ComparableSelfScore]) -> Iterator[SignalView]:
     """Yield one signal for each such file; strong if two units cite it as different documents.
 
     The unit that sent it last comes first.
@@ -48,7 +48,7 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
             titles=titles,
             title=titles[0],
         )
-        yield SAME_FILE.seen(
+        yield SAME_FILE.signal(
             phrase(
                 "Cùng một tệp là minh chứng của {units} và {last}, {how}.",
                 units=[unit.name for unit in units[:-1]],
@@ -66,7 +66,7 @@ def same_file(scores: Sequence[SentScore]) -> Iterator[SignalView]:
 def _is_same_citation(first: Sequence[DocumentRef], second: Sequence[DocumentRef]) -> bool:
     """Return whether two units cite a file as the same document, or under the same title."""
     return any(
-        same_paper(paper, other)
-        or fold_marks(paper.printed).split() == fold_marks(other.printed).split()
+        is_same_document(paper, other)
+        or fold_accents(paper.printed).split() == fold_accents(other.printed).split()
         for paper, other in product(first, second)
     )

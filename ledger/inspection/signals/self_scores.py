@@ -1,6 +1,9 @@
-"""The data by which self-scores are compared across clusters, for COPIED and SAME_FILE.
+"""Extract what inspectors' checks need to compare units' self-scores across clusters.
 
-A review does not change this data, so the cached comparisons need not be redone.
+Two warning signals use it: COPIED (two self-scores are nearly identical) and SAME_FILE (units cite
+the same file as evidence). `@reckoned` memoises a function of a `Reckoning`, a view of the journal
+at one point in time. A review of the scores leaves this extract equal, so the cached comparisons
+need not be redone.
 """
 
 from collections.abc import Mapping
@@ -15,10 +18,11 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import Recorded
 
 
-class SentScore(NamedTuple):
-    """A unit's last self-score; `reprimands` are the file hashes of its reprimands.
+class ComparableSelfScore(NamedTuple):
+    """A unit's last self-score, with the `points` that it gave itself by criterion.
 
-    `leaves` are the criteria that it scored; empty if somebody else gave the points.
+    `leaves` are the lowest-level criteria of its table; empty if somebody else gave the points.
+    `reprimands` are the file hashes of reprimands against it, which SAME_FILE ignores.
     """
 
     code: str
@@ -31,14 +35,22 @@ class SentScore(NamedTuple):
 
 
 @reckoned
-def sent_scores(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[SentScore, ...]:
+def comparable_self_scores(
+    reckoning: Reckoning, season: str, cluster: str, on: date
+) -> tuple[ComparableSelfScore, ...]:
     """Return the self-scores of a cluster."""
     record = cluster_record(reckoning, season, cluster, on)
-    leaves = {u.code: t.leaves for t in record.tables for u in t.units if u.card.entered_by is None}
+    leaves_by_unit = {
+        unit.code: table.leaves
+        for table in record.tables
+        for unit in table.units
+        if unit.card.entered_by is None  # the unit gave the points itself
+    }
     return tuple(
-        SentScore(
-            code, unit.name, cluster, unit.self_score, unit.card.own, leaves.get(code, ()),
-            {paper.document.file for paper in unit.papers},
+        ComparableSelfScore(
+            code=code, name=unit.name, cluster=cluster, self_score=unit.self_score,
+            points=unit.card.own, leaves=leaves_by_unit.get(code, ()),
+            reprimands={reprimand.document.file for reprimand in unit.reprimands},
         )
         for code, unit in record.units.items()
     )  # fmt: skip

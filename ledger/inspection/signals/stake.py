@@ -1,8 +1,12 @@
 """Compute a signal's stake: what would be different today without the points it reports.
 
-For example, without a raise of 6 points a unit would miss an award's threshold (mark). A rung
-is an award or a grade, and a place is a quota slot. Totals, ranks and awards come from the
-what-if computation `effect`, so each table is true of the scenario that the signal carries.
+A signal is a hint to inspectors that a change of points deserves a look. Its stake has the level
+AWARD, PLACE (only the ranking changes) or NONE. For example, without a raise of 6 points a unit
+would miss an award's threshold (mark). A rung is an award or a grade, and a line is a criterion.
+
+`ClusterEvents.effect` replays the unit's cluster (the units ranked together) without some events
+or points; its `before` is reality and its `after` the what-if. Totals, ranks and awards all come
+from it, so each table is true of the scenario that the signal carries.
 
 A threshold is at stake only if the unit's party rating and discipline admit the award. The
 total includes a review that is under way, so that a command's preview can warn in time. Until
@@ -36,14 +40,14 @@ from ledger.questions.supposing.supposed_cards import present_points
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.regulation import AwardRule, GradeRule, Regulation
-from ledger.rulebook.unitemised import above
+from ledger.rulebook.unitemised import enclosing_groups
 
 WITHOUT_THIS = phrase("Nếu không có việc này")
 _TOTAL_WITHOUT, _TOTAL_WITH = "Tổng điểm nếu không có việc này", "Tổng điểm khi có việc này"
 Rung = AwardRule | GradeRule
 
 
-class Stakes:
+class StakeCalculator:
     """Computes what given points decide for the units of one cluster."""
 
     def __init__(
@@ -56,16 +60,16 @@ class Stakes:
         """Map each threshold that applies to a unit to the names of its awards and grades."""
         rules = self._rules
         grounds = UnitGrounds(_without_deferrals(unit.facts), rules)
-        rungs: list[Rung] = [award for award in rules.awards if grounds.admits(award.code)]
+        rungs: list[Rung] = [award for award in rules.awards if grounds.qualifies_for(award.code)]
         if rules.grades and (best := grounds.grade().highest):
             rungs += rules.grades[rules.grade_rank[best] :]
         names: dict[Decimal, list[str]] = {}
         for rung in rungs:
-            if least := self._least(rung, unit):
+            if least := self._threshold(rung, unit):
                 names.setdefault(least, []).append(self._name(rung))
         return {least: join_messages(", ", rung_names) for least, rung_names in names.items()}
 
-    def got_less(self, unit: UnitRecord, other: UnitRecord) -> bool:
+    def was_granted_less(self, unit: UnitRecord, other: UnitRecord) -> bool:
         """Return whether `other` was granted a higher award, for which `unit` qualifies too."""
         return bool(self._higher_grants(unit.facts, unit.code, other.code))
 
@@ -77,7 +81,9 @@ class Stakes:
             self._result.units[code].entrant.facts.holds for code in (unit, other)
         )
         best = min((rank_of(rules, code) for code in own_awards), default=NO_AWARD)
-        return [code for code in others if rank_of(rules, code) < best and grounds.admits(code)]
+        return [
+            code for code in others if rank_of(rules, code) < best and grounds.qualifies_for(code)
+        ]
 
     def _grants_by_rank(self, unit: str, effect: ClusterEffect) -> dict[str, list[str]]:
         """Map each rival whose order with `unit` the points reversed to the awards at stake.
@@ -98,12 +104,12 @@ class Stakes:
 
     def of_changes(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
         """Return the stake of some changes, with the totals before and after them as figures."""
-        stake = self.of_lasting(unit, changes)
+        stake = self.of_unreversed(unit, changes)
         marks = (figure for figure in stake.figures if figure.part == "MARK")
-        totals = totals_around(unit.code, *unit.around(changes)) if changes else ()
+        totals = totals_around(unit.code, *unit.totals_around(changes)) if changes else ()
         return stake._replace(figures=(*totals, *marks))
 
-    def of_lasting(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
+    def of_unreversed(self, unit: UnitRecord, changes: Sequence[ScoreChange]) -> Stake:
         """Return the stake of the points that remain of some changes.
 
         The what-if also omits the reviewers' later changes to the same criteria. Otherwise their
@@ -111,41 +117,51 @@ class Stakes:
         by anybody else, or a later figure for an enclosing group, the remaining points are
         subtracted instead.
         """
-        first = {change.criterion: change.event.order for change in reversed(changes)}
+        first_order_by_criterion = {
+            change.criterion: change.event.order for change in reversed(changes)
+        }
         positions = {change.position for change in changes}
-        later = [
-            change
-            for change in unit.changes
-            if change.event.order > first.get(change.criterion, change.event.order)
-            if not (change.position in positions or moves_by_amount(change.event.facts))
-        ]
+        later = []
+        for change in unit.changes:
+            first_order = first_order_by_criterion.get(change.criterion)
+            if first_order is None or change.event.order <= first_order:
+                continue
+            # A change by an amount sets no figure, so it can stay in the what-if.
+            if not (change.position in positions or moves_by_amount(change.event.facts)):
+                later.append(change)
         without = positions | {change.position for change in later}
-        if all(change.judged for change in later) and not (
-            unit.card.groups and _is_restated(unit, first, without)
+        # `is_judged`: a reviewer's own judgement, as opposed to a deduction for a reprimand.
+        if all(change.is_judged for change in later) and not (
+            unit.card.groups and _is_restated(unit, first_order_by_criterion, without)
         ):
-            return self.of(unit, without=without)
-        return self.of(
-            unit, deducted=unit.net_of(changes), lead=phrase("Nếu bỏ số điểm còn lại của việc này")
+            return self.what_if(unit, without=without)
+        return self.what_if(
+            unit,
+            deducted=unit.net_by_criterion(changes),
+            lead=phrase("Nếu bỏ số điểm còn lại của việc này"),
         )
 
     def of_points(
         self, unit: UnitRecord, gain: Decimal, lines: Sequence[str] = (), lead: str = WITHOUT_THIS
     ) -> Stake:
-        """Return what points decide that a unit has gained, or lost if they are negative.
+        """Return the stake of `gain` points that a unit has gained, or lost if they are negative.
 
-        They are taken from the first criterion that has room for them: one of `lines`, a penalty,
-        or any other. If none has, nothing is claimed.
+        The what-if subtracts them from the first criterion that stays within its range: one of
+        `lines`, a penalty, or any other. If there is none, return NO_STAKE.
         """
         leaves = unit.card.leaves
         penalties = (code for code, leaf in leaves.items() if leaf.type == "penalty")
-        codes = (code for code in (*lines, *penalties, *leaves) if unit.card.has(code))
-        spans = ((code, unit.points(code), *unit.card.span_of(code)) for code in codes)
-        fitting = (
-            code for code, now, low, high in spans if now is not None and low <= now - gain <= high
+        codes = (
+            code for code in (*lines, *penalties, *leaves) if unit.card.has_criterion_or_group(code)
         )
-        return next((self.of(unit, deducted={code: gain}, lead=lead) for code in fitting), NO_STAKE)
+        for code in codes:
+            points = unit.points(code)
+            low, high = unit.card.span_of(code)
+            if points is not None and low <= points - gain <= high:
+                return self.what_if(unit, deducted={code: gain}, lead=lead)
+        return NO_STAKE
 
-    def of(
+    def what_if(
         self,
         unit: UnitRecord,
         *,
@@ -160,7 +176,7 @@ class Stakes:
         list.
         """
         code, left_out = unit.code, tuple(sorted(without))
-        if unit.left:
+        if unit.has_left:
             return Stake("NONE", phrase("Đơn vị đã rời cụm, khối"))
         amounts = tuple(
             (code, line, -points) for line, points in (deducted or {}).items() if points
@@ -187,54 +203,67 @@ class Stakes:
         code = unit.code
         if code not in effect.after.units or not (card := effect.after.units[code].card).leaves:
             return NO_STAKE
-        total = card.summing.total(present_points(card))
-        low, high = sorted((total, unit.total))
+        total_without = card.summing.total(present_points(card))
+        low, high = sorted((total_without, unit.total))
         thresholds = self.thresholds(unit)
         mark = max((least for least in thresholds if low < least <= high), default=None)
         figures: tuple[SignalFigure, ...] = ()
         if mark is not None:
             figures = (SignalFigure(name=f"Mốc {thresholds[mark]}", value=mark, part="MARK"),)
-        actual, supposition = (
-            allotment(side.placing, code) for side in (effect.before, effect.after)
-        )
-        if (actual.total, supposition.total) != (unit.total, total):
+        # An allotment has the total and the rank with which the unit is in the ranking.
+        actual_allotment = allotment(effect.before.placing, code)
+        supposed_allotment = allotment(effect.after.placing, code)
+        if (actual_allotment.total, supposed_allotment.total) != (unit.total, total_without):
             # These points do not count for the ranking yet, so only a threshold can be at stake.
             if mark is None:
-                return Stake(without=total)
-            says = phrase(
+                return Stake(total_without=total_without)
+            says = phrase(  # "Reaches" or "no longer reaches" the threshold of these awards.
                 "Đạt mốc {mark} điểm của {awards}"
-                if total < mark
+                if total_without < mark
                 else "Không còn đạt mốc {mark} điểm của {awards}",
                 mark=whole_points(mark),
                 awards=thresholds[mark],
             )
-            return Stake("AWARD", says, total, mark, figures)
+            return Stake("AWARD", says, total_without, threshold=mark, figures=figures)
 
         figures = (
-            SignalFigure(name=_TOTAL_WITHOUT, value=total, part="BEFORE", unit=code),
+            SignalFigure(name=_TOTAL_WITHOUT, value=total_without, part="BEFORE", unit=code),
             SignalFigure(name=_TOTAL_WITH, value=unit.total, part="AFTER", unit=code),
             *figures,
         )  # fmt: skip
-        deductions = (SignalDeduction(unit=u, criterion=c, points=-p) for u, c, p in amounts)
-        scenario = SignalScenario(without=left_out, decisions=tuple(deductions))
+        deductions = tuple(
+            SignalDeduction(unit=unit_code, criterion=line, points=-points)
+            for unit_code, line, points in amounts
+        )
+        scenario = SignalScenario(without=left_out, decisions=deductions)
+        stake = Stake(
+            "AWARD", total_without=total_without, threshold=mark, figures=figures, scenario=scenario
+        )
+        return self._with_ranking(
+            stake, code, effect, lead, keeps_rank=actual_allotment.rank == supposed_allotment.rank
+        )
+
+    def _with_ranking(
+        self, stake: Stake, unit: str, effect: ClusterEffect, lead: str, *, keeps_rank: bool
+    ) -> Stake:
+        """Add what the what-if does to awards and ranks; lower the level if no award changes."""
         shifts = effect.shifts
-        losers = frozenset(shift.unit for shift in shifts if shift.loses)
-        stake = Stake("AWARD", "", total, mark, figures, scenario, losers=losers)
+        stake = stake._replace(losers=frozenset(shift.unit for shift in shifts if shift.loses))
         rungs_at_stake = {rung for shift in shifts for rung in shift.at_stake}
-        subjects = [code]
-        if not rungs_at_stake and mark is None:
-            if actual.rank == supposition.rank:  # a tie with this unit still changes another's rank
-                before, after = effect.before.placing.ranks, effect.after.placing.ranks
-                others = [other for other in before if after.get(other) != before[other]]
-                if not others:
-                    says = phrase("Không đổi mốc điểm hay thứ hạng")
+        table_units = [unit]
+        if not rungs_at_stake and stake.threshold is None:
+            if keeps_rank:  # a tie with this unit can still change another's rank
+                ranks, new_ranks = effect.before.placing.ranks, effect.after.placing.ranks
+                reranked_units = [other for other in ranks if new_ranks.get(other) != ranks[other]]
+                if not reranked_units:
+                    says = phrase("Không đổi mốc điểm hay thứ hạng")  # no threshold or rank changes
                     return stake._replace(level="NONE", says=says)
-                subjects += others
+                table_units += reranked_units
             stake = stake._replace(level="PLACE")
-            for rival, awards in self._grants_by_rank(code, effect).items():
-                subjects.append(rival)
+            for rival, awards in self._grants_by_rank(unit, effect).items():
+                table_units.append(rival)
                 rungs_at_stake.update(awards)
-        pairs = state_pairs(effect.before, effect.after, subjects)
+        pairs = state_pairs(effect.before, effect.after, table_units)
         table = effect_table(pairs, self._rules, effect.after.rules)
         return stake._replace(
             says=join_messages(": ", (lead, join_messages(". ", table.lines(self._names)))),
@@ -243,13 +272,13 @@ class Stakes:
             table=table,
         )
 
-    def _least(self, rung: Rung, unit: UnitRecord) -> Decimal:
+    def _threshold(self, rung: Rung, unit: UnitRecord) -> Decimal:
         """Return the lowest total on a unit's scale that reaches a rung; 0 without a threshold."""
-        scale, total = unit.card.scale.total, self._rules.scale.total
+        unit_scale, regulation_scale = unit.card.scale.total, self._rules.scale.total
         least = rung.threshold or NO_POINTS
-        if total != "CRITERIA":
-            least = least * scale / total
-        least = max(least, (rung.threshold_percent or 0) * scale / 100)
+        if regulation_scale != "CRITERIA":  # CRITERIA: the scale is the sum of the criteria
+            least = least * unit_scale / regulation_scale
+        least = max(least, (rung.threshold_percent or 0) * unit_scale / 100)
         return least.quantize(NO_POINTS, ROUND_CEILING)
 
     def _name(self, rung: Rung) -> str:
@@ -269,7 +298,7 @@ def _is_restated(
         if not is_group_change or row.event.position in without or moves_by_amount(row.event.facts):
             continue
         if any(
-            row.criterion in {line, *above(groups, line)} and row.event.order > order
+            row.criterion in {line, *enclosing_groups(groups, line)} and row.event.order > order
             for line, order in first.items()
         ):
             return True
@@ -277,7 +306,7 @@ def _is_restated(
 
 
 def _rungs(rules: Regulation) -> list[Rung]:
-    """Return the ladder of awards from the top, then the titles beside it, then the grades."""
+    """Return the awards, highest first, then the titles held alongside one, then the grades."""
     return [*sorted(rules.awards, key=lambda award: award.beside), *rules.grades]
 
 
@@ -287,7 +316,7 @@ def rank_of(rules: Regulation, code: str | None) -> int:
 
 
 def _without_deferrals(facts: Facts) -> Facts:
-    """Return facts without inspections and matters, which only put an award off."""
+    """Return facts without inspections and undecided cases, which only postpone an award."""
     return facts._replace(inspections=(), matters=())
 
 
@@ -299,10 +328,10 @@ def totals_around(unit: str, before: Decimal, after: Decimal) -> tuple[SignalFig
     )
 
 
-def from_to(before: Decimal, after: Decimal) -> str:
+def describe_move(before: Decimal, after: Decimal) -> str:
     """Return how a total moved.
 
-    >>> from_to(Decimal("940.50"), Decimal("939.50"))
+    >>> describe_move(Decimal("940.50"), Decimal("939.50"))
     'từ 940,50 xuống 939,50'
     """
     return phrase(
@@ -312,7 +341,7 @@ def from_to(before: Decimal, after: Decimal) -> str:
     )
 
 
-def gain_or_loss(points: Decimal) -> str:
+def describe_gain(points: Decimal) -> str:
     """Return how many points a unit gained or lost, to follow its name."""
     return phrase(
         "được cộng {points} điểm" if points > 0 else "bị giảm {points} điểm", points=abs(points)

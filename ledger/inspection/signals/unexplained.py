@@ -1,11 +1,17 @@
-"""The signal UNEXPLAINED: points were changed with neither a reason nor a document."""
+"""The signal UNEXPLAINED: points were changed with neither a reason nor a document.
 
-from collections.abc import Iterator
+A signal is a hint for inspectors, computed from events. Its "stake" is what would differ without
+the changes: an award, a rank or nothing. A "routine" signal is common in honest reviews.
+"""
+
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from decimal import Decimal
 
 from ledger.english.phrases import phrase
+from ledger.inspection.signals.changes import ScoreChange, UnitRecord
 from ledger.inspection.signals.record import ClusterRecord
-from ledger.inspection.signals.stake import from_to
+from ledger.inspection.signals.stake import describe_move
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.bilingual import both
 from ledger.questions.quotations import signed_change
@@ -30,7 +36,7 @@ def unexplained_signals(record: ClusterRecord) -> Iterator[SignalView]:
     signals = [*_unit_signals(record)]
     units = record.units.values()
     is_common = 2 * len(signals) > max(len(units), 2)
-    if is_common and not any(change.explained for unit in units for change in unit.changes):
+    if is_common and not any(change.is_explained for unit in units for change in unit.changes):
         signals = [
             replace(signal, strength="WEAK", routine=True, unrecorded="lý do đổi điểm")
             for signal in signals
@@ -39,38 +45,22 @@ def unexplained_signals(record: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _unit_signals(record: ClusterRecord) -> Iterator[SignalView]:
+    """Yield a signal for each unit with unexplained changes that were not wholly taken back."""
     for unit in record.units.values():
-        changes, points = unit.lasting([change for change in unit.changes if not change.explained])
+        changes, points = unit.unreversed(
+            [change for change in unit.changes if not change.is_explained]
+        )
         if not changes:
             continue
         stake = record.stakes.of_changes(unit, changes)
-        criteria = {change.criterion for change in changes}
-        description = phrase(
-            "{count} tiêu chí của {unit} được chấm khác tự chấm, cộng lại {points}",
-            count=len(criteria),
-            unit=unit.name,
-            points=signed_change(points),
-        )
-        if len(criteria) == 1:
-            code = changes[0].criterion
-            line = (
-                both("Tổng điểm", "The total")
-                if code == TOTAL_LINE
-                else both(f"Tiêu chí {code}", f"Criterion {code}")
-            )
-            description = phrase(
-                "{line} của {unit} được chấm cao hơn tự chấm {points}"
-                if points > 0
-                else "{line} của {unit} được chấm thấp hơn tự chấm {points}",
-                line=line,
-                unit=unit.name,
-                points=abs(points),
-            )
+        description = _describe_changes(unit, changes, points)
+        # Show the totals if an award's threshold is at stake and these changes explain the move.
         crossing = ""
-        before, after = unit.around(changes)
-        if stake.mark is not None and after - before == points:
-            crossing = phrase(", tổng {moved}", moved=from_to(before, after))
-        yield UNEXPLAINED.seen(
+        before, after = unit.totals_around(changes)
+        if stake.threshold is not None and after - before == points:
+            crossing = phrase(", tổng {moved}", moved=describe_move(before, after))
+        # The message ends by saying that the ledger records no reason or document.
+        yield UNEXPLAINED.signal(
             phrase(
                 "{what} điểm{crossing}; sổ không ghi lý do hay văn bản.",
                 what=description,
@@ -84,3 +74,29 @@ def _unit_signals(record: ClusterRecord) -> Iterator[SignalView]:
             stake=stake,
             figures=unit.figures(changes),
         )
+
+
+def _describe_changes(unit: UnitRecord, changes: Sequence[ScoreChange], points: Decimal) -> str:
+    """Say that several criteria differ from the self-score, or that one is higher or lower."""
+    criteria = {change.criterion for change in changes}
+    if len(criteria) > 1:
+        return phrase(
+            "{count} tiêu chí của {unit} được chấm khác tự chấm, cộng lại {points}",
+            count=len(criteria),
+            unit=unit.name,
+            points=signed_change(points),
+        )
+    [code] = criteria
+    line = (
+        both("Tổng điểm", "The total")
+        if code == TOTAL_LINE
+        else both(f"Tiêu chí {code}", f"Criterion {code}")
+    )
+    return phrase(
+        "{line} của {unit} được chấm cao hơn tự chấm {points}"
+        if points > 0
+        else "{line} của {unit} được chấm thấp hơn tự chấm {points}",
+        line=line,
+        unit=unit.name,
+        points=abs(points),
+    )

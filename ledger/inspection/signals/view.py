@@ -3,7 +3,8 @@
 A signal has a kind, a message, the events that it cites, and figures (numbers for a chart). Its
 stake is what would differ without it: an award, a rank (PLACE) or nothing. A mark is an award's
 threshold, and a scenario is the what-if request that shows the stake. A listed signal appears
-on the inspectors' main list, whose sections are called parts.
+on the inspectors' main list, whose sections are called parts. `unrecorded` names data, such as
+reasons for changes, that nobody in the cluster has recorded.
 """
 
 from collections.abc import Iterable, Sequence
@@ -118,32 +119,33 @@ class SignalView:
     def order(self) -> tuple[int, int, bool, int, Decimal]:
         """The key that sorts signals: listed ones by part and award, routine review last."""
         part, rank = self.priority
-        part += UNLISTED + 1 if self.routine else 0
+        if self.routine:
+            part += UNLISTED + 1  # after the last part
         return part, rank, self.strength != "STRONG", [*STAKES].index(self.stake), -self.points
 
     @property
-    def outcome(self) -> object:
+    def grouping_key(self) -> object:
         """A grouping key, equal for listed signals that give a unit the same what-if total.
 
         Without a scenario, it is equal for signals about the same award of the same unit.
         """
         if self.listed and self.scenario:
             return self.units[0], self.supposed_total
-        rank = self.priority[1]
+        _part, rank = self.priority
         return self.key if rank == NO_AWARD else (self.units[0], "award", rank)
 
 
 class Stake(NamedTuple):
     """What some points decide for a unit, and the figures that show it.
 
-    `without` is its total without them, `mark` the threshold that lies between the two totals.
+    `total_without` is the unit's total without them; `threshold` lies between it and the real one.
     `rank` is that of the highest award at stake, from 0. `losers` would lose an award.
     """
 
     level: StakeLevel = "NONE"
     says: str = ""
-    without: Decimal | None = None
-    mark: Decimal | None = None
+    total_without: Decimal | None = None
+    threshold: Decimal | None = None
     figures: tuple[SignalFigure, ...] = ()
     scenario: SignalScenario | None = None
     rank: int = NO_AWARD
@@ -166,6 +168,17 @@ NO_STAKE = Stake()
 """For signals whose stake is not computed."""
 
 
+def _list_part(stake: Stake, *, strong: bool) -> int:
+    """Return the part of the inspectors' list in which a signal belongs."""
+    names_an_award = stake.rank != NO_AWARD
+    if stake.is_award:
+        only_crosses_mark = stake.threshold is not None and not names_an_award
+        return CROSSES_MARK if only_crosses_mark else MOVES_AWARD
+    if strong:
+        return MOVES_AWARD if names_an_award else ONLY_STRONG
+    return UNLISTED
+
+
 class SignalKind(NamedTuple):
     """A kind of signal: its code, its Vietnamese name, the innocent explanation, and its basis."""
 
@@ -174,7 +187,7 @@ class SignalKind(NamedTuple):
     rule_out: str
     rests_on: Basis
 
-    def seen(  # noqa: PLR0913 — the fields of a signal
+    def signal(  # noqa: PLR0913 — the fields of a signal
         self,
         says: str,
         *,
@@ -192,19 +205,13 @@ class SignalKind(NamedTuple):
         `about` are the codes that make its key unique within the kind; by default the first unit.
         The stake's figures are appended to `figures`.
         """
-        part = UNLISTED
-        if strong:
-            part = ONLY_STRONG if stake.rank == NO_AWARD else MOVES_AWARD
-        if stake.is_award:
-            part = (
-                CROSSES_MARK if stake.mark is not None and stake.rank == NO_AWARD else MOVES_AWARD
-            )
+        part = _list_part(stake, strong=strong)
         return SignalView(
             signal=self.code, strength="STRONG" if strong else "WEAK", units=tuple(units),
             cluster=cluster, positions=tuple(sorted({*positions})), says=says,
             key="~".join((self.code, *(about or units[:1] or (cluster,)))), title=self.title,
             stake=stake.level, at_stake=stake.says, points=abs(points), rule_out=self.rule_out,
             figures=(*figures, *stake.figures), scenario=stake.scenario, listed=part != UNLISTED,
-            priority=(part, stake.rank), supposed_total=stake.without, supposes=stake.supposes,
-            table=stake.table,
+            priority=(part, stake.rank), supposed_total=stake.total_without,
+            supposes=stake.supposes, table=stake.table,
         )  # fmt: skip

@@ -14,7 +14,7 @@ from typing import NamedTuple
 import psycopg
 from msgspec import msgpack
 
-from ledger.journal.reads import ANY
+from ledger.journal.read_tracing import ANY
 from ledger.journal.recorder import LedgerRecorder
 from ledger.proofs.paper_signatures.reader import pdf_reader
 from ledger.proofs.paper_signatures.report import REPORT_VERSION, PdfReport
@@ -49,12 +49,13 @@ _CACHE = (
 _READS = (ANY,)
 """Invalidates cached queries at any event. To notice a change sooner, they must use `version`."""
 _AT_ONCE = 25
+"""How many files `refresh_reports` reads before it releases `_READING`."""
 _READING = BoundedSemaphore(2)
 """Limits the PDF-reading subprocesses that run at once, across all ledgers of this process."""
 
 
 class StoredTrustItem(NamedTuple):
-    """A certificate or list, with who added or confirmed it (None: the folder), and when."""
+    """A certificate or revocation list, who added or confirmed it (None: the folder), and when."""
 
     item: TrustItem
     person: str | None
@@ -66,7 +67,7 @@ class Certificates:
 
     def __init__(self, recorder: LedgerRecorder, folder: Path | None = None) -> None:
         self._recorder, self.folder = recorder, folder
-        self._copied: object = None
+        self._copied_folder_state: object = None
 
     def version(self) -> str:
         """Return a text that changes with the certificates, for the keys of caches."""
@@ -82,7 +83,7 @@ class Certificates:
         return [StoredTrustItem(TrustItem(*row[:3]), *row[3:]) for row in rows]
 
     def add(self, items: Iterable[TrustItem], person: str | None) -> None:
-        """Store items; a root that is stored already can become confirmed."""
+        """Store items. A stored one is updated only if it is now confirmed and was not before."""
         with self._recorder.reading(_READS) as connection, connection.transaction():
             if person is None:
                 connection.execute("set local synchronous_commit = local")  # it is copied again
@@ -98,10 +99,13 @@ class Certificates:
         """Store what the folder holds, if it has changed. A failure is tried again next time."""
         with suppress(OSError, psycopg.DatabaseError):
             paths = [path for path in self.folder.iterdir() if path.exists()] if self.folder else []
-            state = self._recorder.history(), {(path, path.stat().st_ctime_ns) for path in paths}
-            if paths and state != self._copied:
+            state = (
+                self._recorder.history_generation(),
+                {(path, path.stat().st_ctime_ns) for path in paths},
+            )
+            if paths and state != self._copied_folder_state:
                 self.add(items_of_folder(self.folder)[0], None)
-                self._copied = state
+                self._copied_folder_state = state
 
     def reports(self, files: Iterable[str]) -> dict[str, PdfReport]:
         """Return a report for each of `files` that is a PDF, stored or uploaded to a form."""
@@ -122,8 +126,8 @@ class Certificates:
                         self._cache(file, version if report.signatures else _ANY_TRUST, report)
         return {file: report for file, report in reports.items() if report}
 
-    def read_again(self) -> None:
-        """Read the signed files again after a change of certificates, before a page needs them."""
+    def refresh_reports(self) -> None:
+        """Redo the cached reports that a change of certificates outdated, before pages ask."""
         with self._recorder.reading(_READS) as connection:
             files = connection.execute("select file from desk.pdf_reports").fetchall()
         for first in range(0, len(files), _AT_ONCE):  # pages get their turns in between
@@ -135,7 +139,7 @@ class Certificates:
             query = f"select body from {_PDFS} where sha256 = %s limit 1"
             row = connection.execute(query, (file,), binary=True).fetchone()
         if row:
-            self._recorder.checked.expect_file(file, row[0])
+            self._recorder.checked_reads.expect_file(file, row[0])
         return row[0] if row else b""
 
     def _cached_reports(self, files: list[str], version: str) -> dict[str, PdfReport | None]:

@@ -1,4 +1,4 @@
-"""Encrypt the keys of one-time codes, so that the database and its backups do not reveal them.
+"""Encrypt the secrets of one-time sign-in codes, so that the database and backups hide them.
 
 The encryption key is derived from the application's signing key. So there is no further secret to
 save, restore or share between hosts: whoever can record in a ledger can also check its codes.
@@ -47,7 +47,7 @@ def stored_keys(connection: Connection[Any]) -> dict[str, bytes]:
     return dict(connection.execute(_STORED).fetchall())
 
 
-def encrypting_with(
+def reencryption_writes(
     app_key: AppKey, tokens: dict[str, bytes], app_keys: Sequence[AppKey]
 ) -> list[Write]:
     """Return the write that puts stored values under `app_key`; none if nothing needs it.

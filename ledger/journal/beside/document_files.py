@@ -26,7 +26,7 @@ class StoredFile(NamedTuple):
     again: bool
 
 
-def storing(body: bytes, media_type: str) -> Write:
+def file_insertion(body: bytes, media_type: str) -> Write:
     """Return the statement that stores a file, unless it is stored already."""
     return _STORE, (sha256(body).hexdigest(), media_type, body)
 
@@ -73,7 +73,7 @@ def file_content(connection: Connection[Any], address: str) -> tuple[str, bytes]
     return (row[0], bytes(row[1])) if row else None
 
 
-def not_stored(connection: Connection[Any], addresses: Sequence[str]) -> set[str]:
+def missing_files(connection: Connection[Any], addresses: Sequence[str]) -> set[str]:
     """Return those of some SHA-256 values for which no file is stored."""
     cursor = connection.cursor(row_factory=tuple_row)
     cursor.execute("select sha256 from ledger.files where sha256 = any(%s)", (list(addresses),))

@@ -47,12 +47,12 @@ def title_upsert(council: str, person: str, name: str | None, title: str | None)
     return _WRITE_TITLED, (council, person, name, title)
 
 
-def all_named(council: str, new: Mapping[str, str]) -> Write:
+def names_insertion(council: str, new: Mapping[str, str]) -> Write:
     """Return the statement that stores the names of references that had none."""
     return _WRITE_NEW, (council, [*new], [*new.values()])
 
 
-def names(
+def read_names(
     connection: Connection[Any], council: str, persons: Sequence[str]
 ) -> dict[str, StoredName]:
     """Return the stored names of a council's references; unknown references are left out."""
@@ -81,6 +81,7 @@ class NamedPerson(NamedTuple):
     name: str
 
 
+# SQL for a name in lower case, without diacritics, between spaces so that whole words match.
 _FOLDED = (
     "' ' || translate(lower(regexp_replace(normalize(name, nfd), '[\u0300-\u036f]', '', 'g')),"
     " 'đ', 'd') || ' '"
@@ -95,7 +96,7 @@ _NAMED = (
 def persons_named(
     connection: Connection[Any], words: Sequence[str], councils: Sequence[str] | None
 ) -> list[NamedPerson]:
-    """Return up to 50 persons whose names have all the words, given in lower case without marks.
+    """Return up to 50 persons whose names have all the `words` (lower case, no diacritics).
 
     `councils` are those whose names the caller may see, None for all.
     """
@@ -104,6 +105,7 @@ def persons_named(
     return [NamedPerson(council, person, on_one_line(name)) for council, person, name in rows]
 
 
+# "0" sorts right after "/", so each range of stream ids selects one kind of stream.
 _NAMING = (
     "select e.notification_id from ledger.events e join ledger.erasable x"
     " on x.position = e.notification_id"

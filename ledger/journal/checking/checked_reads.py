@@ -30,7 +30,13 @@ from psycopg.rows import tuple_row
 
 from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.journal.checking.verdict import DELETED, VerdictFile
-from ledger.journal.event_rows import PLAIN, SALT_AND_ENTRY, WITH_ENTRIES, Row, stream_ids
+from ledger.journal.event_rows import (
+    SALT_AND_ENTRY,
+    SELECT_EVENTS,
+    SELECT_WITH_ENTRIES,
+    Row,
+    stream_ids,
+)
 from ledger.journal.mapper import Stored, commitment, decode, with_erasable
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, viet_stream
@@ -40,7 +46,7 @@ from ledger.proofs.signing.entry import (
     KEY_AT,
     KEY_DIGITS,
     commits_to,
-    leaf_linked,
+    linked_leaf_of,
     oid_of,
     place_in_stream,
 )
@@ -79,7 +85,7 @@ _COUNTS = (
     " where originator_id = any(%s) group by originator_id"
 )
 _ERASURE_ORDERS = (
-    PLAIN + "where notification_id in"
+    SELECT_EVENTS + "where notification_id in"
     " (select ordered from ledger.erasures where position = any(%s)) order by notification_id"
 )
 
@@ -172,6 +178,7 @@ class CheckedReads:
 
     def events(self, connection: Connection[Any], rows: Sequence[Row]) -> list[AnyRecorded]:
         """Return the events of rows. Rows that this process has not read yet cost one query."""
+        # A row is (topic, state, stream, position); `state` is the serialised event.
         slots = [*starmap(self._slot, rows)]
         if not all(slots):
             unread = [(row, slot) for row, slot in zip(rows, slots, strict=True) if not slot]
@@ -223,7 +230,7 @@ class CheckedReads:
             elif is_genuine := _matches(entry, topic, state, salt):
                 if leaf_hash(entry) not in trusted_leaves:
                     is_genuine = self._accepts(connection, stream, position, entry)
-                trusted_leaves.add(leaf_linked(entry))
+                trusted_leaves.add(linked_leaf_of(entry))
             event = decode(topic, state) if is_genuine else None
             if event is None or event.position != position or event.stream != stream:
                 self._refuse_event(stream, position)
@@ -236,7 +243,7 @@ class CheckedReads:
         events: Iterable[AnyRecorded],
         patterns: Collection[str] = (),
     ) -> None:
-        """Check that streams lack no event; `events` are their first ones, each stream in order.
+        """Raise Damaged if a stream lacks an event; `events` has each in order from version 1.
 
         `patterns` name the streams that were asked for, by id or like `conduct/2024/*`. A stream
         without any event looks like a new one, unless the verdict knows that it was deleted.
@@ -285,7 +292,8 @@ class CheckedReads:
                 on_damage(damage)
                 continue
             batch[stream] = history
-            if (size := size + len(history)) >= BATCH_EVENTS:
+            size += len(history)
+            if size >= BATCH_EVENTS:
                 yield from complete_streams()
                 batch, versions, size = {}, {}, 0
         yield from complete_streams()
@@ -312,7 +320,7 @@ class CheckedReads:
         Call it before telling a follower that its history is gone: it would drop its true copy.
         """
         self.expect_present(connection, [position])
-        rows = _select(connection, WITH_ENTRIES + "where notification_id = %s", position)
+        rows = _select(connection, SELECT_WITH_ENTRIES + "where notification_id = %s", position)
         for event, (*_, entry) in zip(self.check(connection, rows), rows, strict=True):
             if entry and _select(connection, _LEAF, position) != [(leaf_hash(entry),)]:
                 self._refuse_event(event.stream, position)
@@ -357,21 +365,18 @@ class CheckedReads:
         leaf: bytes | None,
         stream_key: bytes | None,
     ) -> None:
-        """Check the stored entry, leaf and key of a stream's last event before they are signed.
+        """Raise Damaged unless the entry, leaf and key of a stream's last event are genuine.
 
         The event may come from the cache while its entry was replaced since. A new entry that
         linked to the replacement would make it pass as genuine.
         """
         stream, position = last.stream, last.position
-        if not (
-            entry
-            and leaf == leaf_hash(entry)
-            and place_in_stream(entry) == (oid_of(stream_key or b"", stream), last.version)
-            and (
-                entry == self._accepted.get(stream)
-                or self._accepts(connection, stream, position, entry)
-            )
-        ):
+        if not entry or leaf != leaf_hash(entry):
+            self._refuse_event(stream, position)
+        if place_in_stream(entry) != (oid_of(stream_key or b"", stream), last.version):
+            self._refuse_event(stream, position)
+        is_known = entry == self._accepted.get(stream)
+        if not (is_known or self._accepts(connection, stream, position, entry)):
             self._refuse_event(stream, position)
 
     def expect_file(self, address: str, content: bytes) -> None:
@@ -470,12 +475,16 @@ class CheckedReads:
         `versions` maps each stream to the last version read. A stream may have been read only up to
         a point in time, so its next event is looked for in the database.
         """
-        entries = self._accepted
-        streams = {place_in_stream(entries[s])[0]: s for s in versions if s in entries}
-        longer = {
-            streams[oid]: oid
-            for oid, (version, _) in self.outside.stream_ends(streams).items()
-            if version > versions[streams[oid]]
+        # The log knows a stream only by its opaque id, which an accepted entry of it reveals.
+        stream_by_oid = {}
+        for stream in versions:
+            if stream in self._accepted:
+                oid, _version = place_in_stream(self._accepted[stream])
+                stream_by_oid[oid] = stream
+        longer = {  # the streams that have more events in the log than were read
+            stream_by_oid[oid]: oid
+            for oid, (logged_version, _) in self.outside.stream_ends(stream_by_oid).items()
+            if logged_version > versions[stream_by_oid[oid]]
         }
         if not longer:
             return []
@@ -509,7 +518,7 @@ class CheckedReads:
         return last_version >= version and not is_behind
 
 
-def beside(events: Iterable[AnyRecorded]) -> set[int]:
+def adjacent_positions(events: Iterable[AnyRecorded]) -> set[int]:
     """Return the positions adjacent to `events`, where a deletion would leave a gap."""
     positions = {event.position for event in events}
     return {position + step for position in positions for step in (-1, 1)} - positions
@@ -547,7 +556,8 @@ def sound_histories(
         try:
             histories = load([stream for stream in streams if stream not in damages])
         except Damaged as damage:
-            if (stream := damage.subject.removeprefix(DELETED)) in damages or stream not in streams:
+            stream = damage.subject.removeprefix(DELETED)
+            if stream in damages or stream not in streams:
                 raise
             damages[stream] = damage
         else:

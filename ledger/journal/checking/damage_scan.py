@@ -1,4 +1,8 @@
-"""Find all damage that a read would refuse, for commands that must report or mend all of it."""
+"""Scan the database for all damage, for commands that must report or repair all of it.
+
+Damage is an event, an erasable text or a file that is missing or is not what was signed. An
+ordinary read (`CheckedReads`) raises `Damaged` at the first one; here the same checks collect them.
+"""
 
 from collections.abc import Sequence
 from typing import Any
@@ -6,7 +10,7 @@ from typing import Any
 from psycopg import Connection
 
 from ledger.journal.checking.checked_reads import BATCH_EVENTS, CheckedReads, Damaged
-from ledger.journal.event_rows import WHOLE, WITH_ENTRIES, stream_ids
+from ledger.journal.event_rows import SELECT_WITH_ENTRIES, SELECT_WITH_ERASABLE, stream_ids
 from ledger.kernel.bilingual import both, prefer_english
 from ledger.kernel.chosen_language import mark_untranslated, message_of
 
@@ -29,8 +33,9 @@ def damaged_events(
     with connection.cursor(name="scan", binary=True) as cursor:
         cursor.itersize = BATCH_EVENTS
         cursor.execute(
-            f"{WITH_ENTRIES} {condition} order by originator_id, originator_version", params
+            f"{SELECT_WITH_ENTRIES} {condition} order by originator_id, originator_version", params
         )
+        # Drain the generator only for its checks, which report each damage to the callback.
         for _ in checked_reads.histories(connection, cursor, damages.append):
             pass
     return damages + deleted_events(checked_reads, connection)
@@ -41,8 +46,10 @@ def deleted_events(checked_reads: CheckedReads, connection: Connection[Any]) -> 
     damages: list[Damaged] = []
     gaps: list[Damaged] = []
     checked_reads.expect_no_gaps(connection, on_damage=gaps.append)
-    for stream in _deleted_streams(checked_reads, connection) if gaps else ():
-        try:
+    if not gaps:  # a deleted stream would have left one
+        return []
+    for stream in _deleted_streams(checked_reads, connection):
+        try:  # this always raises, after noting the failure in the verdict file
             checked_reads.refuse_deleted(stream)
         except Damaged as damage:
             damages.append(damage)
@@ -52,10 +59,11 @@ def deleted_events(checked_reads: CheckedReads, connection: Connection[Any]) -> 
 def all_damage(checked_reads: CheckedReads, connection: Connection[Any]) -> list[Damaged]:
     """Return all damaged or missing events, erasable texts and files; each subject once."""
     damages = damaged_events(checked_reads, connection)
-    streams = [damage.subject for damage in damages]
+    damaged_streams = [damage.subject for damage in damages]
     with connection.cursor(name="scan", binary=True) as cursor:
-        cursor.execute(WHOLE + "where originator_id <> all(%s)", (streams,))
+        cursor.execute(SELECT_WITH_ERASABLE + "where originator_id <> all(%s)", (damaged_streams,))
         while rows := cursor.fetchmany(BATCH_EVENTS):
+            # A batch reports only its first damage, so a bad one is checked again row by row.
             if _damage_in_texts(checked_reads, connection, rows):
                 for row in rows:
                     damages += _damage_in_texts(checked_reads, connection, [row])
@@ -69,11 +77,10 @@ def all_damage(checked_reads: CheckedReads, connection: Connection[Any]) -> list
 
 def in_one_message(damages: list[Damaged]) -> str:
     """Return a message that lists the first few damages and counts the others."""
-    says, others = (
-        [mark_untranslated(message_of(d)) for d in damages[:_LISTED]],
-        len(damages) - _LISTED,
-    )
-    says += [both(f"và {others} chỗ nữa", f"And {others} more.")] if others > 0 else []
+    says = [mark_untranslated(message_of(damage)) for damage in damages[:_LISTED]]
+    others = len(damages) - _LISTED
+    if others > 0:
+        says.append(both(f"và {others} chỗ nữa", f"And {others} more."))
     return both("; ".join(says), " ".join(map(prefer_english, says)))
 
 
@@ -83,7 +90,8 @@ def _deleted_streams(checked_reads: CheckedReads, connection: Connection[Any]) -
     traces.update(
         stream for (stream,) in connection.execute("select stream from ledger.stream_keys")
     )
-    if connection.execute("select where to_regclass('reading.event') is not null").rowcount:
+    has_read_model = connection.execute("select where to_regclass('reading.event') is not null")
+    if has_read_model.rowcount:
         traces.update(stream for (stream,) in connection.execute(_FOLDED_STREAMS))
     return sorted(traces.difference(stream_ids(connection, "", None)))
 

@@ -4,6 +4,9 @@ A stream that was deleted whole looks like one that never began; only the gap in
 it (ADR 21). Finding gaps means counting all events, which is too slow for each request. So they are
 counted once, and again when PostgreSQL's statistics show that rows were deleted. A superuser can
 keep a deletion out of the statistics, so callers that store or sign a result ask for a new count.
+
+The "mark" is the value of `DELETION_MARK`. The "verdict" is an append-only file of the ledger's
+integrity failures, and of the `losses` that the operator has accepted.
 """
 
 from ledger.journal.checking.checked_reads import Damaged
@@ -17,16 +20,16 @@ DELETION_MARK = (
 """An SQL expression that changes when events are deleted, or their table is replaced."""
 
 
-class Deletions:
+class DeletionDetector:
     """Caches, in one process, the result of searching one ledger for deleted events."""
 
     def __init__(self, recorder: LedgerRecorder) -> None:
         """Begin without a count."""
         self._recorder = recorder
         self._mark: str | None = None
-        self._purpose: object = None
-        self._counted: tuple[object, list[Damaged]] | None = None
-        """The `_state` of the last count, and the damage that it found."""
+        self._counted_for: object = None
+        self._last_count: tuple[object, list[Damaged]] | None = None
+        """The `_cache_key` of the last count, and the damage that it found."""
 
     def observe(self, mark: str) -> None:
         """Take the value of `DELETION_MARK`; if it has changed, note any gaps in the verdict."""
@@ -36,7 +39,7 @@ class Deletions:
             self._count()
 
     def read_mark(self) -> None:
-        """Observe the mark, for a caller that has no statement of its own to read it with."""
+        """Query the mark and observe it, for a caller that has no SQL query to add it to."""
         with self._recorder.reading(()) as connection:
             [(mark,)] = connection.execute(f"select {DELETION_MARK}", prepare=True)
         self.observe(mark)
@@ -47,20 +50,29 @@ class Deletions:
         `recount_for` is the command or document that needs a new count. Further calls with the same
         object reuse that count.
         """
-        state, damages = self._counted or (None, [])
-        is_new_purpose = recount_for is not None and recount_for is not self._purpose
-        if is_new_purpose or state != self._state():
-            damages, self._purpose = self._count(), recount_for
+        cached_key, damages = self._last_count or (None, [])
+        needs_recount = recount_for is not None and recount_for is not self._counted_for
+        if needs_recount or cached_key != self._cache_key():
+            damages = self._count()
+            self._counted_for = recount_for
         if damages:
-            first = damages[0]
-            self._recorder.checked.refuse(first.args[0], first.subject, first.position)
+            damage = damages[0]
+            message = damage.args[0]
+            self._recorder.checked_reads.refuse(message, damage.subject, damage.position)
 
-    def _state(self) -> object:
+    def _cache_key(self) -> object:
+        """Return a cache key that changes with the mark, a failover, or the verdict file."""
         recorder = self._recorder
-        return self._mark, recorder.history(), recorder.checked.verdicts.read().length
+        return (
+            self._mark,
+            recorder.history_generation(),
+            recorder.checked_reads.verdicts.read().length,
+        )
 
     def _count(self) -> list[Damaged]:
-        checked_reads, state = self._recorder.checked, self._state()
+        """Search for deleted events; cache and return the losses that were not accepted."""
+        checked_reads = self._recorder.checked_reads
+        cache_key = self._cache_key()
         with self._recorder.reading(()) as connection:
             deletions = deleted_events(checked_reads, connection)
         damages = [
@@ -68,5 +80,5 @@ class Deletions:
             for damage in deletions
             if damage.subject not in checked_reads.verdicts.last.losses
         ]
-        self._counted = state, damages
+        self._last_count = cache_key, damages
         return damages

@@ -1,8 +1,10 @@
-"""Which application key must sign the next entry: read from the journal, once per process.
+"""Find out from the journal which application key must sign the next entry, once per process.
 
-The ledger accepts a key that was announced, or that signed the first entry. Every change of keys is
-an event on the log's stream. So its version, read under the append lock, shows cheaply whether the
-key that this process knows is still the right one.
+Each event has a signed "entry" with the id of its key (`AppKey.k`). The ledger accepts the key last
+announced by an event, or else the one that signed the first entry after `keys_announced.after`: the
+last position from older releases, which changed keys without an event. Now every change is an event
+on the log's stream. So its version, read under the append lock, shows cheaply whether the key that
+this process knows is still the right one.
 """
 
 from collections.abc import Collection, Iterable
@@ -18,22 +20,23 @@ from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
 from ledger.proofs.signing.keys import AppKey, KeyUnusable
 
 _SIGNER = f"encode(substring(entry from {KEY_AT + 1} for {KEY_DIGITS}), 'escape')"
-_BEGUN = (
+# The position `after`, the signer of the entry there, and the signer of the following entry.
+_SIGNERS_AT_UPGRADE = (
     "select k.after,"
     f" (select {_SIGNER} from ledger.entries where position = k.after),"
     f" (select {_SIGNER} from ledger.entries where position = k.after + 1)"
     " from ledger.keys_announced k"
 )
-_LAST = f"select {_SIGNER} from ledger.entries order by position desc limit 1"
+_LAST_SIGNER = f"select {_SIGNER} from ledger.entries order by position desc limit 1"
 _SIGNERS = f"select distinct {_SIGNER} from ledger.entries"
-_EVER = f"select exists (select from ledger.entries where {_SIGNER} = %s)"
+_HAS_SIGNED = f"select exists (select from ledger.entries where {_SIGNER} = %s)"
 
 
 class KeyUnknown(KeyUnusable):
     """The ledger does not know this key, or knows that it was replaced; nothing was recorded."""
 
 
-class KeysMoved(Exception):
+class KeysChanged(Exception):
     """The ledger's keys have changed since they were read; nothing was recorded."""
 
 
@@ -43,7 +46,7 @@ class KnownSigner(NamedTuple):
     key: AppKey
     version: int
     """The version of the log's stream when the key was looked up."""
-    only: int | None = None
+    only_position: int | None = None
     """If set, the key may sign this position only; afterwards the journal names the signer."""
 
 
@@ -52,25 +55,30 @@ class NextKey(NamedTuple):
 
     version: int
     """The version of the log's stream."""
-    k: str | None
+    key_id: str | None
     """The key's id; None if no event has an entry."""
-    only: int | None = None
+    only_position: int | None = None
     """The next position, if no event is newer than the release that began to record key changes."""
     retired: Collection[str] = frozenset()
 
+    def was_replaced_by_hand(self, stored_key_ids: Collection[str]) -> bool:
+        """Return whether this key dates from an older release, and its public key was set aside."""
+        return bool(self.only_position) and self.key_id in stored_key_ids
 
-def due(connection: Connection[Any]) -> NextKey:
+
+def next_signing_key(connection: Connection[Any]) -> NextKey:
     """Return which key must sign the next entry."""
     state = log_state(connection)
     cursor = connection.cursor(row_factory=tuple_row)
-    after, last, first = cursor.execute(_BEGUN).fetchone() or (0, None, None)
-    signer_id = key_id(state.app) if state.app else first
+    row = cursor.execute(_SIGNERS_AT_UPGRADE).fetchone()
+    after, last_old_signer, first_new_signer = row or (0, None, None)
+    signer_id = key_id(state.app) if state.app else first_new_signer  # `app`: the announced key
     if signer_id is not None:
         return NextKey(state.version, signer_id, retired=state.retired)
-    return NextKey(state.version, last, only=after + 1)
+    return NextKey(state.version, last_old_signer, only_position=after + 1)
 
 
-def signer(
+def choose_signer(
     connection: Connection[Any], keys: Iterable[AppKey], stored_key_ids: Collection[str]
 ) -> KnownSigner:
     """Return the first of these keys that the ledger accepts now, or raise KeyUnknown.
@@ -80,19 +88,20 @@ def signer(
     stored next to it.
     """
     local_keys = list(keys)
-    now = due(connection)
+    next_key = next_signing_key(connection)
     for key in local_keys:
-        if now.k in {None, key.k} or (
-            now.only and now.k in stored_key_ids and not has_signed(connection, key.k)
+        # A successor by hand must be a new key, which has never signed here.
+        if next_key.key_id in {None, key.k} or (
+            next_key.was_replaced_by_hand(stored_key_ids) and not has_signed(connection, key.k)
         ):
-            return KnownSigner(key, now.version, now.only)
-    raise _unknown(local_keys, now)
+            return KnownSigner(key, next_key.version, next_key.only_position)
+    raise _unknown(local_keys, next_key)
 
 
 def has_signed(connection: Connection[Any], signer_id: str) -> bool:
     """Return whether the key with this id has signed any entry."""
     cursor = connection.cursor(row_factory=tuple_row)
-    return cursor.execute(_EVER, (signer_id,)).fetchone() == (True,)
+    return cursor.execute(_HAS_SIGNED, (signer_id,)).fetchone() == (True,)
 
 
 def signers(connection: Connection[Any]) -> set[str]:
@@ -100,34 +109,37 @@ def signers(connection: Connection[Any]) -> set[str]:
     return {k for (k,) in connection.cursor(row_factory=tuple_row).execute(_SIGNERS)}
 
 
-def refuses_new(connection: Connection[Any], stored_key_ids: Collection[str]) -> str | None:
+def key_required_instead(
+    connection: Connection[Any], stored_key_ids: Collection[str]
+) -> str | None:
     """Return the id of the key that must sign instead of a new one; None if any key may.
 
     `stored_key_ids` identify the public keys set aside when a key was replaced by hand.
     """
     cursor = connection.cursor(row_factory=tuple_row)
     query = "select to_regclass('ledger.entries') is null, to_regclass('ledger.keys_announced')"
-    empty, announcements = cursor.execute(query).fetchone() or (True, None)
-    if empty:
+    lacks_entries_table, announcements_table = cursor.execute(query).fetchone() or (True, None)
+    if lacks_entries_table:
         return None
-    if announcements is None:  # the database belongs to an older release and is not migrated yet
-        row = cursor.execute(_LAST).fetchone()
+    if announcements_table is None:  # the database is of an older release, and not migrated yet
+        row = cursor.execute(_LAST_SIGNER).fetchone()
         return row[0] if row and row[0] not in stored_key_ids else None
-    now = due(connection)
-    return None if now.only and now.k in stored_key_ids else now.k
+    next_key = next_signing_key(connection)
+    return None if next_key.was_replaced_by_hand(stored_key_ids) else next_key.key_id
 
 
-def _unknown(local_keys: Iterable[AppKey], now: NextKey) -> KeyUnknown:
+def _unknown(local_keys: Iterable[AppKey], next_key: NextKey) -> KeyUnknown:
+    """Return the error that says the local keys were replaced, or are unknown, and what to do."""
     local_ids = list(dict.fromkeys(key.k for key in local_keys))
     keys = ", ".join(local_ids)
-    if any(k in now.retired for k in local_ids):
+    if any(k in next_key.retired for k in local_ids):
         return KeyUnknown(
             phrase(
                 "khóa ứng dụng {keys} đã được thay bằng khóa {current}, mà khóa đó không có ở đây. "
                 "Chưa ghi gì. Hãy đặt khóa mới vào đúng chỗ (app.key trong thư mục khóa); chỉ khi "
                 "dùng THIDUA_APP_KEY mới phải sửa biến đó rồi khởi động lại",
                 keys=keys,
-                current=now.k,
+                current=next_key.key_id,
             )
         )
     return KeyUnknown(
@@ -137,6 +149,6 @@ def _unknown(local_keys: Iterable[AppKey], now: NextKey) -> KeyUnknown:
             "lại khóa cũ rồi chạy «thidua keys replace»; khóa cũ đã mất thì chạy «thidua keys "
             "recover»",
             keys=keys,
-            current=now.k,
+            current=next_key.key_id,
         )
     )

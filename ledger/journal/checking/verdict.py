@@ -69,7 +69,9 @@ class LedgerVerdict(NamedTuple):
     @property
     def code(self) -> str | None:
         """Return the verdict for programs; None if nothing is wrong."""
-        return "failed" if self.failures else "loss-accepted" if self.losses else None
+        if self.failures:
+            return "failed"
+        return "loss-accepted" if self.losses else None
 
     @property
     def deleted_streams(self) -> list[str]:
@@ -149,7 +151,8 @@ class VerdictFile:
 def _fold_verdict(content: bytes) -> LedgerVerdict:
     """Return the verdict after all lines. One that is unreadable or half-written is a failure."""
     failures: dict[int, VerdictLine] = {}
-    offset, ruling, repaired_at = 0, VerdictLine(kind="passed"), 0
+    ruling = VerdictLine(kind="passed")  # the last line that was not a failure
+    offset = repaired_at = 0
     for text in content.removesuffix(b"\n").split(b"\n") if content else ():
         try:
             line = VerdictLine.model_validate_json(text)

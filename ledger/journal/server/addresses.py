@@ -9,7 +9,7 @@ from psycopg.pq import Conninfo
 
 from ledger.journal.server.connecting import connect
 
-_NOT_HANDED_ON = {
+_OWNER_CREDENTIALS = {
     "user", "password", "passfile", "service", "sslcert", "sslkey", "sslpassword",
     "scram_client_key", "scram_server_key", "oauth_client_secret", "sslcertmode",
 }  # fmt: skip
@@ -44,7 +44,7 @@ def address_for(owner: str, role: str, password: str | None) -> str:
         f"[{quote(host, safe=':')}]:{port}" if ":" in host else f"{quote(host, safe='')}:{port}"
         for host, port in _servers(parts)
     )
-    rest = sorted(parts.keys() - _NOT_HANDED_ON - {"host", "port", "dbname"})
+    rest = sorted(parts.keys() - _OWNER_CREDENTIALS - {"host", "port", "dbname"})
     query = urlencode({name: parts[name] for name in rest}, quote_via=quote)
     return f"postgresql://{login}@{servers}/{quote(parts['dbname'], safe='')}?{query}".rstrip("?")
 

@@ -11,18 +11,18 @@ from psycopg.sql import SQL, Identifier, Literal
 from ledger.journal.server.connecting import connect
 from ledger.kernel.refusals import Refused
 
-_BAR = "moved_away"
-_BARRED = (
+_TRIGGER_NAME = "moved_away"
+_BLOCKED_WRITES = (
     "update on ledger.head for each row when (new.position <> old.position)",
     "insert on ledger.commands for each statement",
     "insert on ledger.files for each statement",
 )
 """The writes to block. Every command needs one of them; later migrations can still run."""
-_SAYS = (
+_MESSAGE = (
     "sổ này đã chuyển sang nơi khác, ở đây chỉ còn xem được; hãy hỏi người quản trị hệ thống địa "
     "chỉ mới"
 )
-_MADE = """
+_CREATE_FUNCTION = """
     create or replace function ledger.moved_away() returns trigger language plpgsql as {body}
 """
 _BODY = """
@@ -41,12 +41,12 @@ def close(owner: str) -> bool:
     with connect(owner) as connection:
         if is_closed(connection):
             return False
-        body = SQL(_BODY).format(says=Literal(_SAYS)).as_string(connection)
-        connection.execute(SQL(_MADE).format(body=Literal(body)))
-        for event in _BARRED:
+        body = SQL(_BODY).format(says=Literal(_MESSAGE)).as_string(connection)
+        connection.execute(SQL(_CREATE_FUNCTION).format(body=Literal(body)))
+        for event in _BLOCKED_WRITES:
             connection.execute(
                 SQL("create trigger {} before {} execute function ledger.moved_away()").format(
-                    Identifier(_BAR), SQL(event)
+                    Identifier(_TRIGGER_NAME), SQL(event)
                 )
             )
     return True
@@ -63,7 +63,7 @@ def reopen(owner: str) -> bool:
 
 def refusal(error: psycopg.errors.ObjectNotInPrerequisiteState) -> Exception:
     """Convert the closing trigger's error to Refused; return any other error unchanged."""
-    return Refused(_SAYS) if error.diag.message_primary == _SAYS else error
+    return Refused(_MESSAGE) if error.diag.message_primary == _MESSAGE else error
 
 
 def is_closed(connection: psycopg.Connection[tuple[object, ...]]) -> bool:

@@ -3,6 +3,9 @@
 Server, database, role and environment can all set defaults for a session: another isolation level,
 read-only transactions, another date format, a statement timeout. Each connection therefore sets
 everything that results depend on, in one round trip when it is opened.
+
+An "address" is a libpq connection string, which may list several hosts for failover. A `Pulse`
+holds one server's last signs of life. `BUDGET` limits the connections of this process.
 """
 
 from collections.abc import Mapping
@@ -21,15 +24,16 @@ from psycopg.errors import ConnectionTimeout
 from psycopg.rows import TupleRow, tuple_row
 
 from ledger.journal.server.connection_budget import BUDGET
-from ledger.journal.server.passwords import password_now
-from ledger.journal.server.programs import MendFirst
-from ledger.journal.server.pulse import ASK_SECONDS, Pulse
+from ledger.journal.server.passwords import changed_password
+from ledger.journal.server.programs import SetupProblem
+from ledger.journal.server.pulse import PROBE_AFTER_SECONDS, Pulse
 from ledger.journal.server.replication import (
     LONG_SILENT_SECONDS,
     SILENT_SECONDS,
     SYNCHRONOUS,
     WatchedConnection,
 )
+from ledger.kernel import patterns as re
 
 CONNECT_SECONDS = 10
 """How long to wait for a server to answer, unless the address sets its own limit."""
@@ -76,10 +80,10 @@ _DURABLE = (
     " when 'off' then 'on' else current_setting('synchronous_commit') end, false)"
 )
 
-_STARTED = "extract(epoch from pg_postmaster_start_time())::text"
+_SERVER_START_TIME = "extract(epoch from pg_postmaster_start_time())::text"
 _TIMELINE = "select left(pg_walfile_name(pg_current_wal_lsn()), 8) where not pg_is_in_recovery()"
 _SESSION = (
-    f"pg_backend_pid(), {SYNCHRONOUS}, {_STARTED} || ' '"
+    f"pg_backend_pid(), {SYNCHRONOUS}, {_SERVER_START_TIME} || ' '"
     " || (select oid from pg_database where datname = current_database())"
 )
 
@@ -94,9 +98,9 @@ _NETWORK: dict[str, Any] = {
     "fallback_application_name": "thidua",
 }
 
-_PLACE = ("host", "hostaddr", "port")
+_HOST_PARAMETERS = ("host", "hostaddr", "port")
 _PULSES: WeakValueDictionary[tuple[object, ...], Pulse] = WeakValueDictionary()
-_FIRST: dict[tuple[object, ...], tuple[dict[str, str], float]] = {}
+_PREFERRED_HOSTS: dict[tuple[object, ...], tuple[dict[str, str], float]] = {}
 """For each list of hosts, the one to try first, and until when."""
 
 
@@ -119,23 +123,30 @@ def connect(
     is_hurried = patience or "connect_timeout" in parameters
     if patience and "connect_timeout" not in conninfo_to_dict(conninfo):
         parameters = {"connect_timeout": patience, **parameters}
-    connection = BUDGET.within(lambda: _open_connection(conninfo, parameters))
+    connection = BUDGET.open_within_limit(lambda: _open_connection(conninfo, parameters))
     try:
-        login = ASK_SECONDS + timeout_from_conninfo(connection.address)
-        connection.silent_most = max(SILENT_SECONDS if is_hurried else LONG_SILENT_SECONDS, login)
+        login_seconds = PROBE_AFTER_SECONDS + timeout_from_conninfo(connection.address)
+        silent_seconds = SILENT_SECONDS if is_hurried else LONG_SILENT_SECONDS
+        connection.max_silence_seconds = max(silent_seconds, login_seconds)
         # Outside a transaction, because a rollback would undo the settings.
         (row,) = connection.execute(_settings_statement(connection, session), prepare=False)
-        pid, synchronous, connection.server = row[:3]
-        # Set up the probes that tell a frozen server or session from a slow one; see `pulse.py`.
-        same_host, start_time = _place(connection), connection.server.split()[0]
-        probe: dict[str, Any] = {**parameters, **same_host, "connect_timeout": _SHORTEST_TIMEOUT}
-        patient = probe | {"connect_timeout": int(max(login, LONG_SILENT_SECONDS))}
-        direct = pid == connection.info.backend_pid
-        connection.answers = partial(_answers, conninfo, patient, start_time if direct else None)
-        connection.stuck = partial(_waits_for_client, conninfo, probe, pid) if direct else None
-        connection.pulse = _PULSES.setdefault((*same_host.values(), start_time), connection.pulse)
-        connect_again = partial(connect, conninfo, autocommit=True, **probe)
-        connection.watch(pid, connect_again, synchronous=synchronous)
+        pid, has_synchronous_standbys, connection.server_id = row[:3]
+        host = _host_of(connection)
+        start_time = connection.server_id.split()[0]  # "<server's start time> <database's oid>"
+        # Probes are side connections to the same host that tell a frozen server from a slow one.
+        quick_login: dict[str, Any] = {**parameters, **host, "connect_timeout": _SHORTEST_TIMEOUT}
+        slow_login = quick_login | {"connect_timeout": int(max(login_seconds, LONG_SILENT_SECONDS))}
+        is_direct = pid == connection.info.backend_pid  # a pooler reports a made-up process id
+        expected_start = start_time if is_direct else None
+        connection.probe_server = partial(_is_server_alive, conninfo, slow_login, expected_start)
+        connection.probe_stuck_session = (
+            partial(_waits_for_client, conninfo, quick_login, pid) if is_direct else None
+        )
+        # All connections to one run of one server share its signs of life.
+        connection.pulse = _PULSES.setdefault((*host.values(), start_time), connection.pulse)
+        # A wait for standbys that lasts too long is cancelled from a side connection.
+        connect_again = partial(connect, conninfo, autocommit=True, **quick_login)
+        connection.watch(pid, connect_again, synchronous=has_synchronous_standbys)
         connection.autocommit = autocommit
     except BaseException:
         connection.close()
@@ -160,7 +171,7 @@ REFUSALS = {
 """Messages of servers that refuse every login by this address, and what they mean."""
 
 
-def refusal(error: psycopg.Error) -> str | None:
+def login_refusal(error: psycopg.Error) -> str | None:
     """Return why a server always refuses logins by this address; None: a later try may succeed."""
     says = str(error)
     return next((words for mark, words in REFUSALS.items() if mark in says), None)
@@ -191,7 +202,7 @@ def cause(error: psycopg.Error) -> str | None:
     return next((words for mark, words in _CAUSES.items() if mark in says), None)
 
 
-def only_reads(connection: Connection[Any]) -> bool:
+def is_standby(connection: Connection[Any]) -> bool:
     """Return whether the server is a standby, which accepts no writes."""
     return connection.execute("select where pg_is_in_recovery()").rowcount > 0
 
@@ -205,18 +216,20 @@ def expect_primary(connection: Connection[Any]) -> None:
     """
     if not (timeline := _timeline(connection)):
         connection.close()
+        # "This server is a standby that has not caught up with the ledger"
         raise psycopg.OperationalError("máy chủ PostgreSQL này là máy dự phòng chưa theo kịp sổ")
     if not isinstance(connection, WatchedConnection):
         return
     for host in _hosts(address := connection.address):
         other_timeline = ""
         with suppress(psycopg.OperationalError), _open_connection("", address | host) as other:
-            other.silent_most = connection.silent_most
+            other.max_silence_seconds = connection.max_silence_seconds
             other_timeline = _timeline(other)
         if other_timeline > timeline:
             _try_first(address, host, detour=True)
-            connection.pulse.given_up = monotonic()
+            connection.pulse.given_up_at = monotonic()  # makes the pool drop its idle connections
             connection.close()
+            # "This server is no longer the primary"
             raise psycopg.OperationalError("máy chủ PostgreSQL này không còn là máy chính")
 
 
@@ -233,10 +246,10 @@ class AddressCheck(NamedTuple):
     encoding: str
 
 
-def look(conninfo: str) -> AddressCheck:
+def check_address(conninfo: str) -> AddressCheck:
     """Return the server's version and encoding, before anything is set or written there.
 
-    Raises MendFirst if the address leads to a connection pooler that gives each transaction
+    Raises SetupProblem if the address leads to a connection pooler that gives each transaction
     another session, because settings, locks and prepared statements belong to one session.
     """
     with _open_connection(conninfo, {}) as first:
@@ -253,7 +266,7 @@ def look(conninfo: str) -> AddressCheck:
             for connection in (first, other, other, first, first, other) * 2:
                 pids[connection].add(_session_of(connection))
     if len(pids[first]) > 1 or len(pids[other]) > 1 or pids[first] == pids[other]:
-        raise MendFirst(
+        raise SetupProblem(
             "địa chỉ cơ sở dữ liệu đi qua một bộ gom kết nối (như PgBouncer) ở chế độ transaction "
             "hoặc statement, nơi mỗi giao dịch có thể rơi vào một phiên khác; sổ cái cần giữ "
             "nguyên phiên: hãy đặt pool_mode = session cho cơ sở dữ liệu này, hoặc dùng địa chỉ "
@@ -263,30 +276,37 @@ def look(conninfo: str) -> AddressCheck:
 
 
 def _open_connection(conninfo: str, parameters: dict[str, Any]) -> WatchedConnection:
+    """Log in without session settings, starting with the host set by `_try_first`, if any."""
     address = conninfo_to_dict(conninfo)
-    extra = {name: value for name, value in _NETWORK.items() if name not in address} | parameters
-    full_address, began = address | extra, monotonic()
+    network_defaults = {name: value for name, value in _NETWORK.items() if name not in address}
+    overrides = network_defaults | parameters
+    full_address = address | overrides
+    started_at = monotonic()
     hosts = _hosts(full_address)
-    first, until = _FIRST.get(_host_list(full_address), ({}, 0.0))
-    if began < until:
-        hosts.sort(key=lambda host: host != first)
-        extra |= {name: ",".join(host[name] for host in hosts) for name in first}
+    preferred_host, preferred_until = _PREFERRED_HOSTS.get(_host_list(full_address), ({}, 0.0))
+    if started_at < preferred_until:
+        # libpq tries the hosts in the order of its comma-separated lists, so rewrite those.
+        hosts.sort(key=lambda host: host != preferred_host)
+        overrides |= {name: ",".join(host[name] for host in hosts) for name in preferred_host}
     try:
-        connection = _logged_in(conninfo, extra)
+        connection = _log_in(conninfo, overrides)
     except psycopg.OperationalError:
         # The password may have been changed since this program started.
-        if (password := password_now(address)) is None:
+        if (password := changed_password(address)) is None:
             raise
-        extra["password"] = full_address["password"] = password
-        connection = _logged_in(conninfo, extra)
-    connection.address, connection.pulse = full_address, Pulse()
+        overrides["password"] = full_address["password"] = password
+        connection = _log_in(conninfo, overrides)
+    connection.address = full_address
+    connection.pulse = Pulse()
+    # If a host other than the first answered, prefer it. An empty parameter matches anything.
     for host in hosts[1:]:
-        if all(value in {"", _place(connection)[name]} for name, value in host.items()):
-            _try_first(full_address, host, detour=monotonic() - began >= _SHORTEST_TIMEOUT)
+        if all(value in {"", _host_of(connection)[name]} for name, value in host.items()):
+            has_earlier_host_timed_out = monotonic() - started_at >= _SHORTEST_TIMEOUT  # a guess
+            _try_first(full_address, host, detour=has_earlier_host_timed_out)
     return connection
 
 
-def _logged_in(conninfo: str, parameters: dict[str, Any]) -> WatchedConnection:
+def _log_in(conninfo: str, parameters: dict[str, Any]) -> WatchedConnection:
     try:
         return WatchedConnection.connect(conninfo, autocommit=True, **parameters)
     except psycopg.OperationalError as error:
@@ -296,19 +316,21 @@ def _logged_in(conninfo: str, parameters: dict[str, Any]) -> WatchedConnection:
         raise
 
 
-def _place(connection: Connection[Any]) -> dict[str, str]:
-    return {name: str(getattr(connection.info, name)) for name in _PLACE}
+def _host_of(connection: Connection[Any]) -> dict[str, str]:
+    return {name: str(getattr(connection.info, name)) for name in _HOST_PARAMETERS}
 
 
 def _hosts(address: Mapping[str, Any]) -> list[dict[str, str]]:
-    """Return for each host of an address the parameters that single it out."""
-    lists = {name: address[name].split(",") for name in _PLACE if "," in str(address.get(name))}
+    """Split `host=a,b` into `[{"host": "a"}, {"host": "b"}]`; a single host gives `[{}]`."""
+    lists = {
+        name: address[name].split(",") for name in _HOST_PARAMETERS if "," in str(address.get(name))
+    }
     hosts = [dict(zip(lists, host, strict=True)) for host in zip(*lists.values(), strict=False)]
     return hosts or [{}]
 
 
 def _host_list(address: Mapping[str, Any]) -> tuple[object, ...]:
-    return tuple(address.get(name) for name in (*_PLACE, "target_session_attrs"))
+    return tuple(address.get(name) for name in (*_HOST_PARAMETERS, "target_session_attrs"))
 
 
 def _try_first(address: Mapping[str, Any], host: dict[str, str], *, detour: bool) -> None:
@@ -318,12 +340,12 @@ def _try_first(address: Mapping[str, Any], host: dict[str, str], *, detour: bool
     not affect the result. Otherwise it happens only with `detour`, for `DETOUR_SECONDS`.
     """
     if address.get("target_session_attrs") in {"read-write", "primary"}:
-        _FIRST[_host_list(address)] = host, float("inf")
+        _PREFERRED_HOSTS[_host_list(address)] = host, float("inf")
     elif detour:
-        _FIRST[_host_list(address)] = host, monotonic() + DETOUR_SECONDS
+        _PREFERRED_HOSTS[_host_list(address)] = host, monotonic() + DETOUR_SECONDS
 
 
-def _answers(conninfo: str, parameters: dict[str, Any], start_time: str | None) -> bool:
+def _is_server_alive(conninfo: str, parameters: dict[str, Any], start_time: str | None) -> bool:
     """Return whether the server is alive; a refused login counts as a sign of life.
 
     `start_time` identifies the server, since a floating address may lead to another one by now.
@@ -332,26 +354,37 @@ def _answers(conninfo: str, parameters: dict[str, Any], start_time: str | None) 
     """
     try:
         with _open_connection(conninfo, parameters) as other:
-            return not start_time or other.execute(f"select {_STARTED}").fetchone() == (start_time,)
+            if not start_time:
+                return True
+            return other.execute(f"select {_SERVER_START_TIME}").fetchone() == (start_time,)
+    except ConnectionTimeout:
+        return False
     except psycopg.Error as error:
-        # The second: the queue of a Unix socket is full of connections that nobody accepts.
-        return not (isinstance(error, ConnectionTimeout) or "temporarily unavailable" in str(error))
+        # This message means that a Unix socket's queue is full of connections that nobody accepts.
+        return "temporarily unavailable" not in str(error)
 
 
 def _waits_for_client(conninfo: str, parameters: dict[str, Any], pid: int) -> bool:
     """Return whether a session waits for its client; False if the server does not tell."""
     waiting = "select from pg_stat_activity where pid = %s and wait_event_type = 'Client'"
     with suppress(psycopg.Error), _open_connection(conninfo, parameters) as other:
-        other.silent_most = SILENT_SECONDS
+        other.max_silence_seconds = SILENT_SECONDS
         return other.execute(waiting, (pid,)).rowcount > 0
     return False
 
 
 def _settings_statement(connection: Connection[TupleRow], session: Mapping[str, str]) -> str:
     """Return SQL that applies a session's settings, and identifies the session and server."""
-    version, options = connection.info.server_version, connection.info.options.lower()
-    timeouts = {n: "0" for n, since in _TIMEOUTS.items() if version >= since and n not in options}
-    settings = {n: v for n, v in _SETTINGS.items() if n != "search_path" or n not in options}
+    version = connection.info.server_version
+    set_by_address = set(re.findall(r"(\w+)=", connection.info.options.lower()))
+    timeouts = {
+        name: "0"  # no limit
+        for name, first_version in _TIMEOUTS.items()
+        if version >= first_version and name not in set_by_address
+    }
+    settings = dict(_SETTINGS)
+    if "search_path" in set_by_address:  # the only one of them that the address may override
+        del settings["search_path"]
     return f"select {_SESSION}, {_DURABLE}" + "".join(
         f", set_config('{name}', '{value}', false)"
         for name, value in {**settings, **timeouts, **session}.items()

@@ -17,7 +17,7 @@ WAIT_SECONDS = 5.0
 _RETRY_SECONDS = 0.01
 
 
-class KeepsIdle(Protocol):
+class IdlePool(Protocol):
     """A pool, as the budget needs it."""
 
     def idle_since(self) -> float | None:
@@ -28,24 +28,24 @@ class KeepsIdle(Protocol):
 
 
 class ConnectionBudget:
-    """Counts the open connections, and keeps them at or below `most`."""
+    """Counts the open connections, and keeps them at or below `limit`."""
 
     def __init__(self) -> None:
         """Begin without a limit."""
-        self.most: int | None = None
+        self.limit: int | None = None
         self._lock = Lock()
-        self._pools: WeakSet[KeepsIdle] = WeakSet()
-        self._made: WeakSet[Connection[Any]] = WeakSet()
+        self._pools: WeakSet[IdlePool] = WeakSet()
+        self._connections: WeakSet[Connection[Any]] = WeakSet()
         self._connecting = 0
 
-    def include(self, pool: KeepsIdle) -> None:
+    def include(self, pool: IdlePool) -> None:
         """Let a pool's idle connections make room for others."""
         with self._lock:
             self._pools.add(pool)
 
-    def within[C: Connection[Any]](self, connect: Callable[[], C]) -> C:
+    def open_within_limit[C: Connection[Any]](self, connect: Callable[[], C]) -> C:
         """Call `connect` once there is room; raise psycopg.OperationalError after waiting."""
-        if (most := self.most) is None:
+        if (most := self.limit) is None:
             return connect()
         deadline = time.monotonic() + WAIT_SECONDS
         while not self._reserve(most):
@@ -59,7 +59,7 @@ class ConnectionBudget:
             with self._lock:
                 self._connecting -= 1
                 if connection is not None:
-                    self._made.add(connection)
+                    self._connections.add(connection)
         return connection
 
     def close_unused(self, before: float) -> None:
@@ -70,7 +70,7 @@ class ConnectionBudget:
 
     def _reserve(self, most: int) -> bool:
         with self._lock:
-            while self._connecting + sum(not c.closed for c in self._made) >= most:
+            while self._connecting + sum(not c.closed for c in self._connections) >= most:
                 idle = {
                     pool: since for pool in self._pools if (since := pool.idle_since()) is not None
                 }

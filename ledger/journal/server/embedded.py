@@ -41,16 +41,16 @@ from ledger.journal.server.postmaster import (
     forget_libpq_variables,
 )
 from ledger.journal.server.programs import (
-    MOVING,
-    MendFirst,
+    UPGRADE_ADVICE,
     Programs,
     ServerAccount,
     ServerUnavailable,
+    SetupProblem,
     account_for,
     signals_held,
 )
 from ledger.kernel.durable import sync_directory
-from ledger.kernel.system_errors import NO_ROOM, why
+from ledger.kernel.system_errors import DISK_FULL_ERRNOS, os_error_reason
 
 __all__ = ["Server", "ServerUnavailable", "embedded"]
 
@@ -60,7 +60,7 @@ _PORT = 5432
 # Crash recovery replays the write-ahead log; it may take long and must not be interrupted.
 _PATIENCE_SECONDS = 600
 _BRIEFLY_SECONDS = 10
-_LOOK_SECONDS = 0.25
+_POLL_SECONDS = 0.25
 """How often each process checks that the server still runs."""
 _TRY_AGAIN_SECONDS = 10
 _BUILTIN_LOCALE_SINCE = 17
@@ -103,7 +103,10 @@ def embedded(
 
 
 def running_at(data_directory: Path) -> str | None:
-    """Return the owner's connection string, or None if the server's process is not running."""
+    """Return the owner's connection string, or None if the server's process is not running.
+
+    If it is running, this also removes libpq's environment variables from this process.
+    """
     if not (running := Postmaster.of(data_directory.absolute() / "postgres")):
         return None
     forget_libpq_variables()
@@ -130,20 +133,20 @@ class Server:
         """Store the paths and settings; nothing is created before the server is entered."""
         self.directory = Path(os.path.abspath(data_directory))  # noqa: PTH100 - symlinks stay
         self.cluster = self.directory / "postgres"
-        self._folder = programs
+        self._programs_folder = programs
         self._settings = {**_ALWAYS, **({} if fsync else _WITHOUT_FSYNC), **(settings or {})}
         self._held_gate = -1
         self._users: IO[bytes] | None = None
         self._user_process = 0
         self._socket_directory = Path()
         self._account: ServerAccount | None = None
-        self._left = threading.Event()
+        self._exited = threading.Event()
 
     def __enter__(self) -> Self:
         """Start the server, or use the running one; when this returns, it answers."""
         if unsafe := set(str(self.directory)) & set("\"'`$\\\n"):
             message = f"đường dẫn {self.directory} có ký tự không dùng được: {' '.join(unsafe)}"
-            raise MendFirst(message)
+            raise SetupProblem(message)
         forget_libpq_variables()
         self._prepare_directory()
         with self._gate():
@@ -160,9 +163,9 @@ class Server:
                 with signals_held():
                     self._leave()
                 raise
-        self._left = threading.Event()
+        self._exited = threading.Event()
         threading.Thread(
-            target=self._watch, args=(self._left,), name="postgres", daemon=True
+            target=self._watch, args=(self._exited,), name="postgres", daemon=True
         ).start()
         return self
 
@@ -170,7 +173,7 @@ class Server:
         """Stop using the server; the last process stops it."""
         if os.getpid() != self._user_process:
             return  # a forked child: only its parent uses the server
-        self._left.set()
+        self._exited.set()
         with signals_held(), self._gate():
             self._leave()
 
@@ -180,9 +183,9 @@ class Server:
 
     def _watch(self, left: threading.Event) -> None:
         """Start the server again whenever it has died, until this process leaves."""
-        pause = _LOOK_SECONDS
+        pause = _POLL_SECONDS
         while not left.wait(pause):
-            pause = _LOOK_SECONDS
+            pause = _POLL_SECONDS
             try:
                 if Postmaster.of(self.cluster) is not None:
                     continue
@@ -237,7 +240,7 @@ class Server:
                 self._socket_directory = postmaster.socket_directory
                 if not (self._socket_directory / f".s.PGSQL.{_PORT}").exists():
                     self._stop()  # its socket in /tmp was deleted: it runs, but is unreachable
-                elif self._answers():
+                elif self._is_answering():
                     return
             if time.monotonic() > deadline:
                 raise ServerUnavailable(
@@ -245,7 +248,7 @@ class Server:
                 )
             time.sleep(0.02)
 
-    def _answers(self) -> bool:
+    def _is_answering(self) -> bool:
         """Return whether the server answers; create the database if it does not exist."""
         try:
             with connect(self.conninfo("postgres"), autocommit=True) as connection:
@@ -299,24 +302,24 @@ class Server:
     def _programs(self) -> Programs:
         """Return the programs of the version that made the cluster; for a new one, the newest."""
         return Programs.locate(
-            self._folder,
+            self._programs_folder,
             self._account,
             copies=self.directory,
-            major=self._made_by() if self.cluster.exists() else None,
+            major=self._cluster_version() if self.cluster.exists() else None,
         )
 
-    def _made_by(self) -> int:
+    def _cluster_version(self) -> int:
         return int((self.cluster / "PG_VERSION").read_text())
 
     def _check_version(self, programs: Programs) -> None:
         """Refuse programs of another major version; only a given folder can hold such."""
-        if (made_by := self._made_by()) != programs.major:
+        if (made_by := self._cluster_version()) != programs.major:
             message = (
                 f"dữ liệu trong {self.cluster} là của PostgreSQL {made_by}, "
                 f"còn chương trình là PostgreSQL {programs.major} ({programs.folder}). "
-                f"{MOVING.format(made_by)}"
+                f"{UPGRADE_ADVICE.format(made_by)}"
             )
-            raise MendFirst(message)
+            raise SetupProblem(message)
 
     def _with_log_tail(self, message: str) -> str:
         """Return the message followed by the last lines of the server's log."""
@@ -333,19 +336,19 @@ class Server:
 
         Only the mode of this directory is changed, never that of a parent that existed before.
         """
-        root = os.geteuid() == 0
+        is_root = os.geteuid() == 0
         try:
             missing = [p for p in (self.directory, *self.directory.parents) if not p.exists()]
             for directory in reversed(missing):
                 directory.mkdir(exist_ok=True)
-                directory.chmod(0o711 if root else 0o700)
+                directory.chmod(0o711 if is_root else 0o700)
             if not self.directory.is_dir():
                 raise NotADirectoryError(errno.ENOTDIR, "không phải là thư mục")
-            if root and self.directory.stat().st_uid == 0:
+            if is_root and self.directory.stat().st_uid == 0:
                 self.directory.chmod(stat.S_IMODE(self.directory.stat().st_mode) | 0o011)
         except OSError as error:
-            message = f"không dùng được thư mục dữ liệu {self.directory}: {why(error)}"
-            kind = ServerUnavailable if error.errno in NO_ROOM else MendFirst
+            message = f"không dùng được thư mục dữ liệu {self.directory}: {os_error_reason(error)}"
+            kind = ServerUnavailable if error.errno in DISK_FULL_ERRNOS else SetupProblem
             raise kind(message) from error
 
     def _make_cluster(self, programs: Programs) -> None:
@@ -354,10 +357,10 @@ class Server:
         initdb inherits the gate's lock: if this process is killed, initdb continues, and the next
         process waits until it has finished.
         """
-        for left in self.directory.glob("postgres-new-*"):
-            shutil.rmtree(left, ignore_errors=True)
+        for leftover in self.directory.glob("postgres-new-*"):
+            shutil.rmtree(leftover, ignore_errors=True)
         draft = Path(tempfile.mkdtemp(prefix="postgres-new-", dir=self.directory))
-        self._give(draft)
+        self._chown_to_server(draft)
         locale = (
             ("--locale-provider=builtin", "--builtin-locale=C.UTF-8", "--locale=C")
             if programs.major >= _BUILTIN_LOCALE_SINCE
@@ -390,11 +393,11 @@ class Server:
         self._remove_socket_directory()
         place = Path(tempfile.gettempdir())
         if len(os.fsencode(place)) > _SOCKET_PATH_BYTES_MAX or (
-            self._account is not None and self._account.barred_by(place) is not None
+            self._account is not None and self._account.blocking_directory(place) is not None
         ):
             place = Path("/tmp")  # noqa: S108 - the directory made in it is private
         directory = Path(tempfile.mkdtemp(prefix="thidua-", dir=place))
-        self._give(directory)
+        self._chown_to_server(directory)
         (self.directory / "socket").write_text(str(directory))
         return directory
 
@@ -405,8 +408,8 @@ class Server:
             status = directory.lstat()
             if not stat.S_ISDIR(status.st_mode) or status.st_uid != self._uid():
                 return None
-            for left in directory.iterdir():
-                left.unlink()
+            for leftover in directory.iterdir():
+                leftover.unlink()
         except OSError:
             return None
         return directory
@@ -414,15 +417,15 @@ class Server:
     def _remove_socket_directory(self) -> None:
         record = self.directory / "socket"
         with contextlib.suppress(FileNotFoundError):
-            left = Path(record.read_text())
+            directory = Path(record.read_text())
             record.unlink()
-            if left.lstat().st_uid == self._uid():
-                shutil.rmtree(left, ignore_errors=True)
+            if directory.lstat().st_uid == self._uid():
+                shutil.rmtree(directory, ignore_errors=True)
 
     def _uid(self) -> int:
         return os.geteuid() if self._account is None else self._account.uid
 
-    def _give(self, path: Path) -> None:
+    def _chown_to_server(self, path: Path) -> None:
         """Change the owner of a path that root created to the server's account."""
         if self._account is not None:
             os.chown(path, self._account.uid, self._account.gid)

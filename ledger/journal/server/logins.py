@@ -12,14 +12,20 @@ from psycopg import Connection
 from psycopg.rows import TupleRow
 
 from ledger.journal.server.addresses import for_role
-from ledger.journal.server.connecting import connect, reason, refusal
-from ledger.journal.server.passwords import Login, file_of, keep, new_password, stored_login
-from ledger.journal.server.programs import MendFirst
+from ledger.journal.server.connecting import connect, login_refusal, reason
+from ledger.journal.server.passwords import (
+    Login,
+    new_password,
+    password_file,
+    store_login,
+    stored_login,
+)
+from ledger.journal.server.programs import SetupProblem
 from ledger.journal.server.roles import (
     APP_ROLE,
-    elsewhere,
-    exists,
     make_role,
+    other_databases_of,
+    role_exists,
     role_of,
     serving,
     set_password,
@@ -28,18 +34,18 @@ from ledger.journal.server.roles import (
 _LOCK = 7_271_900_004
 
 
-class PasswordUnknown(MendFirst):
+class PasswordUnknown(SetupProblem):
     """The service's role exists, but its password is not known here. In Vietnamese."""
 
 
-class Service(NamedTuple):
+class ServiceLogin(NamedTuple):
     """The role that the service uses for a database, and the address with which it logs in."""
 
     role: str
     address: str
 
 
-def service_login(owner: str, data: Path) -> Service:
+def service_login(owner: str, data: Path) -> ServiceLogin:
     """Return the service's login; if none is known, use a role made for this database.
 
     An existing role of the database is preferred: the one whose password is stored, or one that
@@ -55,26 +61,28 @@ def service_login(owner: str, data: Path) -> Service:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))  # two starts at once create one
         login = stored_login(data)
         own_role = role_of(_database(connection))
-        before = [role for role in serving(connection) if role.startswith(APP_ROLE)]
+        earlier_roles = [role for role in serving(connection) if role.startswith(APP_ROLE)]
+        stored_roles = [login.role] if login else []
         refusals = []
-        for role in dict.fromkeys([*([login.role] if login else []), own_role, *before]):
-            if not exists(connection, role):
+        for role in dict.fromkeys([*stored_roles, own_role, *earlier_roles]):
+            if not role_exists(connection, role):
                 continue
             service = _service(owner, data, role, login)
             if (says := _login_refusal(service)) is None:
                 return service
             refusals.append(says)
-        if exists(connection, own_role):
+        if role_exists(connection, own_role):
             raise PasswordUnknown(
                 f"vai trò «{own_role}» của dịch vụ đã có trên máy chủ cơ sở dữ liệu, "
                 "nhưng không vào "
-                f"được bằng mật khẩu giữ tại {file_of(data)} ({'; '.join(refusals)}). Nếu dịch vụ "
+                f"được bằng mật khẩu giữ tại {password_file(data)} ({'; '.join(refusals)}). "
+                f"Nếu dịch vụ "
                 "còn chạy ở máy khác, hãy chép tệp đó từ thư mục dữ liệu của máy ấy; nếu không, "
                 "chạy «thidua migrate --new-password» để đặt mật khẩu mới"
             )
         if login is None or login.role != own_role:  # else an earlier start could not create it
             login = Login(own_role, new_password())
-            keep(data, login)
+            store_login(data, login)
         make_role(connection, own_role, login.password)
     return _service(owner, data, own_role, login)
 
@@ -90,31 +98,37 @@ def renew_password(owner: str, data: Path) -> list[str]:
         connection.execute("select pg_advisory_lock(%s)", (_LOCK,))
         login = stored_login(data)
         role = role_of(_database(connection))
-        if login and exists(connection, login.role):
+        if login and role_exists(connection, login.role):
             service = _service(owner, data, login.role, login)
             role = login.role if _login_refusal(service) is None else role
         login = Login(role, new_password())
-        keep(data, login)  # before the server: until it has the new one, the old one is tried too
-        if exists(connection, role):
+        # Store it before the server changes; until then, logins fall back to the old password.
+        store_login(data, login)
+        if role_exists(connection, role):
             set_password(connection, role, login.password)
         else:
             make_role(connection, role, login.password)
-        return elsewhere(connection, role)
+        return other_databases_of(connection, role)
 
 
-def _service(owner: str, data: Path, role: str, login: Login | None) -> Service:
+def _service(owner: str, data: Path, role: str, login: Login | None) -> ServiceLogin:
     """Return the owner's address with another role, and with its password if that is stored."""
     if login and login.role == role:
-        return Service(role, for_role(owner, role, login.password, passfile=str(file_of(data))))
-    return Service(role, for_role(owner, role))
+        return ServiceLogin(
+            role, for_role(owner, role, login.password, passfile=str(password_file(data)))
+        )
+    return ServiceLogin(role, for_role(owner, role))
 
 
-def _login_refusal(service: Service) -> str | None:
-    """Return the message with which the server refuses a login; None: the login works."""
+def _login_refusal(service: ServiceLogin) -> str | None:
+    """Try a login; return None if it works, or the server's message if it is refused.
+
+    A failure that may be temporary is raised as psycopg.OperationalError.
+    """
     try:
         connect(service.address).close()
     except psycopg.OperationalError as error:
-        if refusal(error) is None:
+        if login_refusal(error) is None:
             raise
         return reason(error)
     return None

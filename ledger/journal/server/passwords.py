@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 from ledger.kernel.durable import sync_directory
 
 _FILE = "service.pgpass"
-_OLDER = "service-password"
-_OLDER_ROLE = "thidua_app"
+_LEGACY_FILE = "service-password"
+_LEGACY_ROLE = "thidua_app"
 _LINE = re.compile(r"\*:\*:\*:((?:[^:\\\n]|\\.)+):((?:[^:\\\n]|\\.)+)\n")
 
 
@@ -29,21 +29,21 @@ class Login(NamedTuple):
     password: str
 
 
-def file_of(data: Path) -> Path:
+def password_file(data: Path) -> Path:
     """Return the path of the file in a data directory that holds the service's login."""
     return data / _FILE
 
 
 def stored_login(data: Path) -> Login | None:
     """Return the login stored in a data directory; None if there is none."""
-    if login := _read(file_of(data)):
+    if login := _read(password_file(data)):
         return login
     with contextlib.suppress(FileNotFoundError):
-        return Login(_OLDER_ROLE, (data / _OLDER).read_text("utf-8"))
+        return Login(_LEGACY_ROLE, (data / _LEGACY_FILE).read_text("utf-8"))
     return None
 
 
-def keep(data: Path, login: Login) -> None:
+def store_login(data: Path, login: Login) -> None:
     """Store a login in a data directory, and replace the earlier one."""
     data.mkdir(parents=True, exist_ok=True)
     line = ":".join(["*:*:*", *(re.sub(r"([:\\])", r"\\\1", field) for field in login)])
@@ -54,7 +54,7 @@ def keep(data: Path, login: Login) -> None:
         os.fsync(file.fileno())
         if os.geteuid() == 0:  # run by root, but the service may run as the directory's owner
             os.fchown(file.fileno(), data.stat().st_uid, data.stat().st_gid)
-    Path(draft).replace(file_of(data))
+    Path(draft).replace(password_file(data))
     sync_directory(data)
 
 
@@ -63,10 +63,11 @@ def new_password() -> str:
     return secrets.token_urlsafe(32)
 
 
-def password_now(address: Mapping[str, Any]) -> str | None:
-    """Return the password in the file that an address names, if the address has another one.
+def changed_password(address: Mapping[str, Any]) -> str | None:
+    """Return the new password if the `passfile` of a connection now has another one, else None.
 
-    Only addresses that this program built have both; they hold the password from when it started.
+    `address` holds libpq's connection parameters. Only those that this program built have both
+    `passfile` and `password`; the latter is the password from when it started.
     """
     if "passfile" not in address or "password" not in address:
         return None

@@ -27,12 +27,12 @@ LIFETIME_SECONDS = 3600
 """Age at which a connection is replaced, because the server's memory for it keeps growing."""
 IDLE_SECONDS = 600
 """After this time an unused connection is closed."""
-STATEMENTS = 1_000
+MAX_PREPARED_STATEMENTS = 1_000
 """How many prepared statements a connection keeps: more than the service has, so that none is ever
 prepared twice.
 """
 _RETRY_SECONDS = 0.1
-_ENDED = {TransactionStatus.INTRANS, TransactionStatus.INERROR}
+_NEEDS_ROLLBACK = {TransactionStatus.INTRANS, TransactionStatus.INERROR}
 
 
 class _Idle(NamedTuple):
@@ -55,17 +55,17 @@ class Pool:
         self.size = size
         self._conninfo, self._patience = conninfo, patience
         self._session = {"idle_in_transaction_session_timeout": f"{idle_in_transaction}s"}
-        self._places: SimpleQueue[None] = SimpleQueue()  # faster than a semaphore
+        self._free_slots: SimpleQueue[None] = SimpleQueue()  # faster than a semaphore
         for _ in range(size):
-            self._places.put(None)
+            self._free_slots.put(None)
         self._idle: deque[_Idle] = deque()
-        self._made: WeakKeyDictionary[Connection[Any], float] = WeakKeyDictionary()
-        self._closed = self._away = False
+        self._opened_at: WeakKeyDictionary[Connection[Any], float] = WeakKeyDictionary()
+        self._closed = self._is_server_down = False
         self.standbys = Standbys(WAIT_SECONDS)
-        self.history = 0
+        self.history_generation = 0
         """A counter that rises when positions may now hold other events, as after a failover."""
         self._server: str | None = None
-        BUDGET.include(self)
+        BUDGET.include(self)  # the process-wide limit on open connections
 
     @property
     def closed(self) -> bool:
@@ -95,36 +95,36 @@ class Pool:
         """
         deadline = time.monotonic() + self._patience
         try:
-            self._places.get(timeout=self._patience)
+            self._free_slots.get(timeout=self._patience)
         except Empty:
             says = f"no connection was free within {self._patience} seconds"
             raise psycopg.OperationalError(says) from None
         try:
             return self._reuse_or_open(deadline)
         except BaseException:
-            self._places.put(None)
+            self._free_slots.put(None)
             raise
 
     def putconn(self, connection: Connection[Any]) -> None:
         """Take a connection back, and roll back a transaction that is still open."""
         try:
-            if connection.pgconn.transaction_status in _ENDED:
+            if connection.pgconn.transaction_status in _NEEDS_ROLLBACK:
                 with suppress(psycopg.Error):
                     connection.rollback()
             now = time.monotonic()
             idle = connection.pgconn.transaction_status == TransactionStatus.IDLE
-            if idle and not self._closed and now - self._made[connection] < LIFETIME_SECONDS:
+            if idle and not self._closed and now - self._opened_at[connection] < LIFETIME_SECONDS:
                 self._idle.append(_Idle(connection, now))
             else:
                 connection.close()
             self.close_unused(now - IDLE_SECONDS)
         finally:
-            self._places.put(None)
+            self._free_slots.put(None)
 
     def counts(self) -> dict[str, int]:
         """Return how many connections are allowed, how many exist, and how many are idle."""
         # `keyrefs` copies the keys in one step, as other threads add to the dictionary.
-        connections = [ref() for ref in self._made.keyrefs()]
+        connections = [ref() for ref in self._opened_at.keyrefs()]
         open_count = sum(
             connection is not None and not connection.closed for connection in connections
         )
@@ -140,35 +140,36 @@ class Pool:
             with suppress(IndexError):
                 while True:
                     connection, since = self._idle.pop()
-                    given_up = cast("WatchedConnection", connection).pulse.given_up
+                    # A connection is useless if the server froze or was deposed while it was idle.
+                    given_up = cast("WatchedConnection", connection).pulse.given_up_at
                     if since > given_up and not _readable(connection):
-                        self._away = False
+                        self._is_server_down = False
                         return connection
                     connection.close()
             if self._closed:
                 raise psycopg.OperationalError("the pool is closed")
             try:
-                return self._new()
+                return self._open_connection()
             except psycopg.OperationalError:
                 # Waiting helps while a server restarts. After one failed, requests fail at once.
-                if self._away or time.monotonic() + _RETRY_SECONDS > deadline:
-                    self._away = True
+                if self._is_server_down or time.monotonic() + _RETRY_SECONDS > deadline:
+                    self._is_server_down = True
                     raise
             time.sleep(_RETRY_SECONDS)
 
-    def _new(self) -> Connection[Any]:
+    def _open_connection(self) -> Connection[Any]:
         fresh = connect(
             self._conninfo, autocommit=True, session=self._session, patience=self._patience
         )
         fresh.standbys = self.standbys
-        if self._server not in {None, fresh.server}:
-            self.history += 1
-        self._server = fresh.server
+        if self._server not in {None, fresh.server_id}:
+            self.history_generation += 1
+        self._server = fresh.server_id
         connection: Connection[Any] = fresh
         connection.row_factory = dict_row
-        connection.prepared_max = STATEMENTS
-        self._made[connection] = time.monotonic()
-        self._away = False
+        connection.prepared_max = MAX_PREPARED_STATEMENTS
+        self._opened_at[connection] = time.monotonic()
+        self._is_server_down = False
         return connection
 
     def idle_since(self) -> float | None:

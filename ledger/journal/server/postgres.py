@@ -8,12 +8,12 @@ from pathlib import Path
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
 
-from ledger.journal.server.connecting import cause, look, reason, refusal
+from ledger.journal.server.connecting import cause, check_address, login_refusal, reason
 from ledger.journal.server.embedded import embedded
-from ledger.journal.server.programs import MendFirst, ServerUnavailable
+from ledger.journal.server.programs import ServerUnavailable, SetupProblem
 from ledger.kernel.bilingual import both
 
-__all__ = ["HOLD_TABLES", "MendFirst", "ServerUnavailable", "database", "no_connection"]
+__all__ = ["HOLD_TABLES", "ServerUnavailable", "SetupProblem", "database", "no_connection"]
 
 HOLD_TABLES = "lock table ledger.reading_lock in access share mode"
 """Runs first in a transaction that reads several read models in one snapshot. Until it ends, no
@@ -24,17 +24,17 @@ _VERSION_MIN = 150000
 
 
 def no_connection(name: str, error: psycopg.Error) -> ServerUnavailable:
-    """Return the error for an address in a setting that does not work."""
+    """Return the error to raise when the database address in the setting `name` does not work."""
     says = reason(error)
-    if words := refusal(error):
-        return MendFirst(
+    if words := login_refusal(error):
+        return SetupProblem(
             both(
                 f"{name}: {words}; hãy sửa {name} rồi chạy lại ({says})",
                 f"PostgreSQL refuses {name}; correct it ({says})",
             )
         )
     if isinstance(error, psycopg.ProgrammingError):  # the value is not an address
-        return MendFirst(
+        return SetupProblem(
             both(
                 f"không kết nối được PostgreSQL theo {name}: địa chỉ phải có dạng "
                 f"postgresql://VAI_TRÒ:MẬT_KHẨU@MÁY:CỔNG/CƠ_SỞ_DỮ_LIỆU ({says})",
@@ -58,9 +58,9 @@ def database(
     """Yield the owner's connection string: the configured address, or the embedded server's.
 
     A configured address is tried once, so that a wrong one is reported at the start and not by
-    a request. Raises ServerUnavailable if the server does not answer. Raises MendFirst if it is
-    too old, not in UTF-8 or behind a pooler that does not keep sessions, or if the role does
-    not own the database.
+    a request. Raises ServerUnavailable if the server does not answer. Raises SetupProblem if it is
+    too old, not in UTF-8, behind a pooler that does not keep sessions or refuses the login, and
+    if a statement in the block lacks a privilege, as when the role does not own the database.
     """
     if address is None:
         with embedded(data_directory, programs=programs) as conninfo:
@@ -70,7 +70,7 @@ def database(
         try:
             yield address
         except psycopg.errors.InsufficientPrivilege as error:
-            raise MendFirst(NOT_OWNER.format(error.diag.message_primary)) from error
+            raise SetupProblem(NOT_OWNER.format(error.diag.message_primary)) from error
 
 
 NOT_OWNER = (
@@ -86,7 +86,7 @@ _LOGIN_REFUSED = (
 
 def _check(address: str) -> None:
     try:
-        version, encoding = look(address)
+        version, encoding = check_address(address)
     except (psycopg.OperationalError, psycopg.ProgrammingError) as error:
         is_refused = "password authentication failed" in str(error)
         if (
@@ -94,11 +94,11 @@ def _check(address: str) -> None:
             and os.environ.get("PGPASSWORD")
             and "password" not in conninfo_to_dict(address)
         ):
-            raise MendFirst(_LOGIN_REFUSED.format(reason(error))) from error
+            raise SetupProblem(_LOGIN_REFUSED.format(reason(error))) from error
         raise no_connection("DATABASE_URL", error) from error
     if version < _VERSION_MIN:
         message = f"cần PostgreSQL 15 trở lên; máy chủ theo DATABASE_URL là {version // 10000}"
-        raise MendFirst(message)
+        raise SetupProblem(message)
     if encoding != "UTF8":
         message = f"cơ sở dữ liệu theo DATABASE_URL phải dùng bảng mã UTF8, đang là {encoding}"
-        raise MendFirst(message)
+        raise SetupProblem(message)

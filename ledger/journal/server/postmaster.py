@@ -1,4 +1,4 @@
-"""Find the running server of a cluster: read its pid file, and check the process that it names.
+"""Find the running PostgreSQL server of a cluster (a data directory) by its pid file.
 
 A pid file can outlive its process, and the system reuses process ids. So the name, the state and
 the working directory of the process are checked. A process that is not this cluster's PostgreSQL is
@@ -43,8 +43,8 @@ class Postmaster:
             return None
         if not _is_server_of(pid, cluster):
             return None
-        fields = [*lines, *[""] * 8]
-        return cls(pid, Path(fields[4]), fields[7].strip())
+        fields = lines + [""] * 8  # a starting server has not written all lines yet
+        return cls(pid, socket_directory=Path(fields[4]), status=fields[7].strip())
 
     @property
     def ready(self) -> bool:
@@ -60,11 +60,11 @@ def clear_stale_pid_file(cluster: Path, *, patience_seconds: float) -> bool:
     server runs after all, started by a process that was killed meanwhile.
     """
     deadline = time.monotonic() + patience_seconds
-    while left := [pid for pid in _processes() if _is_server_of(pid, cluster)]:
+    while old_pids := [pid for pid in _processes() if _is_server_of(pid, cluster)]:
         if Postmaster.of(cluster) is not None:
             return False
         if time.monotonic() > deadline:
-            message = f"tiến trình PostgreSQL cũ chưa kết thúc: {left}"
+            message = f"tiến trình PostgreSQL cũ chưa kết thúc: {old_pids}"
             raise ServerUnavailable(message)
         time.sleep(0.02)
     (cluster / "postmaster.pid").unlink(missing_ok=True)
@@ -94,12 +94,12 @@ def _is_server_of(pid: int, cluster: Path) -> bool:
     process = Path("/proc", str(pid))
     try:
         stat = (process / "stat").read_text(errors="replace")
-        at_home = (process / "cwd").samefile(cluster)
+        is_in_cluster = (process / "cwd").samefile(cluster)
     except FileNotFoundError, ProcessLookupError, PermissionError:
         return False  # gone, a zombie, or another account's; this cluster's processes are readable
     name = stat.partition("(")[2].rpartition(")")[0]
     state = stat.rpartition(")")[2].split()[0]
-    return name == "postgres" and state not in {"Z", "X"} and at_home
+    return name == "postgres" and state not in {"Z", "X"} and is_in_cluster
 
 
 def _starts_cluster(pid: int, cluster: Path) -> bool:

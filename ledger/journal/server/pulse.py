@@ -11,31 +11,34 @@ from collections.abc import Callable
 from threading import Thread
 from time import monotonic
 
-ASK_SECONDS = 2.0
+PROBE_AFTER_SECONDS = 2.0
 """After how long a silence the server is asked for a sign of life."""
 
 
 class Pulse:
     """The signs of life of one server, shared by a process's connections to it.
 
-    `heard` is when it last answered a probe. All times are monotonic.
+    `last_heard_at` is when it last answered a probe. All times are monotonic.
     """
 
     def __init__(self) -> None:
         """Begin without any sign."""
-        self.heard = self._asked = 0.0
-        self.given_up = 0.0
+        self.last_heard_at = self._probed_at = 0.0
+        self.given_up_at = 0.0
         """When it was last found frozen or deposed; connections idle since before are useless."""
-        self._asking = Thread()
+        self._probe_thread = Thread()
 
-    def ask(self, answers: Callable[[], bool]) -> None:
+    def start_probe(self, answers: Callable[[], bool]) -> None:
         """Run the probe `answers` in a background thread, unless one is running or just ran."""
 
         def listen() -> None:
             if answers():
-                self.heard = monotonic()
+                self.last_heard_at = monotonic()
 
-        if not self._asking.is_alive() and (now := monotonic()) >= self._asked + ASK_SECONDS:
-            self._asked = now
-            self._asking = asking = Thread(target=listen, name="pulse", daemon=True)
+        if (
+            not self._probe_thread.is_alive()
+            and (now := monotonic()) >= self._probed_at + PROBE_AFTER_SECONDS
+        ):
+            self._probed_at = now
+            self._probe_thread = asking = Thread(target=listen, name="pulse", daemon=True)
             asking.start()

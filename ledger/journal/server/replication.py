@@ -23,7 +23,7 @@ from psycopg.errors import ConnectionTimeout, Diagnostic, QueryCanceled
 from psycopg.pq import TransactionStatus
 from psycopg.rows import TupleRow
 
-from ledger.journal.server.pulse import ASK_SECONDS, Pulse
+from ledger.journal.server.pulse import PROBE_AFTER_SECONDS, Pulse
 
 WAIT_SECONDS = 5.0
 """How long a request waits for the standbys."""
@@ -49,7 +49,7 @@ a failover may lose and reading must not wait for, such as a time of last use.
 # The commit of this message follows all that is visible in the write-ahead log. It locks nothing.
 _EMPTY_COMMIT = "select pg_logical_emit_message(true, 'thidua', '')"
 _WAITING = "from pg_stat_activity where pid = %s and %s in (wait_event, wait_event_type)"
-_WAITS_IN = "SyncRepWaitForLSN"
+_SYNC_WAIT_FUNCTION = "SyncRepWaitForLSN"
 """The server's function that warns of an interrupted wait; its words depend on the language."""
 
 
@@ -73,25 +73,25 @@ class Standbys:
     def __init__(self, patience: float) -> None:
         """Take how many seconds a commit may wait for them."""
         self.patience = patience
-        self.absent = False
+        self.are_absent = False
         """Whether the last wait for them failed."""
-        self._asking = threading.Lock()
+        self._retry_lock = threading.Lock()
 
-    def expect(self, wait: Callable[[], None]) -> None:
+    def require_present(self, wait: Callable[[], None]) -> None:
         """If the last wait for the standbys failed, call `wait` again, one thread at a time.
 
         Raises NotReplicated if they are still absent. A wait ends the moment they return, so a
         thread that finds another one still waiting gives up almost at once.
         """
-        if not self.absent:
+        if not self.are_absent:
             return
-        if not self._asking.acquire(timeout=_BEHIND_SECONDS):
+        if not self._retry_lock.acquire(timeout=_BEHIND_SECONDS):
             raise NotReplicated
         try:
-            if self.absent:
+            if self.are_absent:
                 wait()
         finally:
-            self._asking.release()
+            self._retry_lock.release()
 
 
 class WatchedConnection(Connection[TupleRow]):
@@ -103,20 +103,20 @@ class WatchedConnection(Connection[TupleRow]):
     address: dict[str, Any]
     """The parameters that it was opened with, with all hosts."""
     pulse: Pulse
-    answers: Callable[[], bool] | None = None
+    probe_server: Callable[[], bool] | None = None
     """Asks its server for a sign of life; without it, only its own answer counts as one."""
-    stuck: Callable[[], bool] | None = None
+    probe_stuck_session: Callable[[], bool] | None = None
     """Asks its server whether the session waits for this client."""
-    silent_most = LONG_SILENT_SECONDS
-    longest = float("inf")
+    max_silence_seconds = LONG_SILENT_SECONDS
+    max_wait_seconds = float("inf")
     """How long any wait may take, even on a server that lives."""
-    server = ""
+    server_id = ""
     """Differs for another server or database, and after a restart."""
     standbys: Standbys
     patience = LONG_WAIT_SECONDS
     """How long it waits at most, however patient `standbys` is."""
     _watching = _cancelled = False
-    _hung_up = ""
+    _hang_up_reason = ""
     """Why this side has cut the socket."""
     _warnings: list[None] | None = None
 
@@ -128,11 +128,11 @@ class WatchedConnection(Connection[TupleRow]):
         `connect_again` opens another connection to the same server, from which to cancel a wait.
         """
         self.standbys = Standbys(LONG_WAIT_SECONDS)
-        self._pid, self._beside, self._synchronous = pid, connect_again, synchronous
+        self._pid, self._connect_again, self._synchronous = pid, connect_again, synchronous
         self._warnings = warnings = list[None]()
 
         def on_notice(notice: Diagnostic) -> None:
-            if notice.source_function == _WAITS_IN:
+            if notice.source_function == _SYNC_WAIT_FUNCTION:
                 warnings.append(None)
 
         self.add_notice_handler(on_notice)
@@ -143,9 +143,9 @@ class WatchedConnection(Connection[TupleRow]):
         try:
             answer = super().wait(self._with_time_limits(gen), *args, **kwargs)
         except psycopg.OperationalError as error:
-            if self._hung_up:
+            if self._hang_up_reason:
                 self.pgconn.finish()
-                raise ConnectionTimeout(f"timeout: {self._hung_up}") from None
+                raise ConnectionTimeout(f"timeout: {self._hang_up_reason}") from None
             if self._warnings or (self._cancelled and isinstance(error, QueryCanceled)):
                 raise self._note_absent_standbys() from error
             raise
@@ -156,7 +156,8 @@ class WatchedConnection(Connection[TupleRow]):
     def _note_absent_standbys(self) -> NotReplicated:
         if self._warnings:
             self._warnings.clear()
-        self._cancelled, self.standbys.absent = False, True
+        self._cancelled = False
+        self.standbys.are_absent = True
         return NotReplicated()
 
     def _with_time_limits[T](self, steps: Generator[Any, Any, T]) -> Generator[Any, Any, T]:
@@ -165,33 +166,37 @@ class WatchedConnection(Connection[TupleRow]):
         The driver wakes this generator ten times a second. Depending on how long the silence has
         lasted, it probes the server, cancels a wait for the standbys, or closes the socket.
         """
-        since, not_before, silent, woke, checked_at, stuck = None, 0.0, 0.0, 0.0, 0.0, False
+        waiting_since = None  # when the driver first woke without a reply
+        silence = woke_at = checked_at = retry_at = 0.0
+        is_stuck = False
         try:
             wait_for = next(steps)
             while True:
                 if ready := (yield wait_for):
-                    woke, stuck = 0.0, False
+                    woke_at, is_stuck = 0.0, False
                 else:
                     now = monotonic()
-                    heard = 0.0 if stuck else self.pulse.heard
+                    heard_at = 0.0 if is_stuck else self.pulse.last_heard_at
                     # If this process was itself suspended, that is not held against the server.
-                    silent = 0.0 if heard >= woke else silent + min(now - woke, 1.0)
-                    since, woke = since or now, now
-                    if silent >= self.silent_most:
-                        self.pulse.given_up = now
-                        self._hang_up(f"the server gave no sign of life for {silent:.0f} seconds")
-                    elif now - since >= self.longest and not self._hung_up:
+                    silence = 0.0 if heard_at >= woke_at else silence + min(now - woke_at, 1.0)
+                    waiting_since, woke_at = waiting_since or now, now
+                    if silence >= self.max_silence_seconds:
+                        self.pulse.given_up_at = now
+                        self._hang_up(f"the server gave no sign of life for {silence:.0f} seconds")
+                    elif now - waiting_since >= self.max_wait_seconds and not self._hang_up_reason:
                         with suppress(psycopg.Error):  # or the session would go on waiting
                             self.cancel_safe(timeout=BRIEF_WAIT_SECONDS)
-                        self._hang_up(f"the statement took more than {self.longest:g} seconds")
-                    elif silent >= ASK_SECONDS and self.answers:
-                        self.pulse.ask(self.answers)
-                    elif heard >= max(since, checked_at) + WAIT_SECONDS:
-                        checked_at, stuck = now, self._is_stuck()
-                    elif self._watching and now >= max(since + self._patience(), not_before):
+                        self._hang_up(
+                            f"the statement took more than {self.max_wait_seconds:g} seconds"
+                        )
+                    elif silence >= PROBE_AFTER_SECONDS and self.probe_server:
+                        self.pulse.start_probe(self.probe_server)
+                    elif heard_at >= max(waiting_since, checked_at) + WAIT_SECONDS:
+                        checked_at, is_stuck = now, self._is_stuck()
+                    elif self._watching and now >= max(waiting_since + self._patience(), retry_at):
                         self._cancel_if_held_up()
                         pause = BRIEF_WAIT_SECONDS if self._synchronous else LONG_WAIT_SECONDS
-                        not_before = monotonic() + pause
+                        retry_at = monotonic() + pause
                 wait_for = steps.send(ready)
         except StopIteration as end:
             answer: T = end.value
@@ -200,15 +205,15 @@ class WatchedConnection(Connection[TupleRow]):
     def _is_stuck(self) -> bool:
         """Return whether this client awaits a reply while its session awaits the client."""
         asking = self.pgconn.transaction_status == TransactionStatus.ACTIVE
-        return asking and self.stuck is not None and self.stuck()
+        return asking and self.probe_stuck_session is not None and self.probe_stuck_session()
 
     def _patience(self) -> float:
         standbys = self.standbys
-        return min(BRIEF_WAIT_SECONDS if standbys.absent else standbys.patience, self.patience)
+        return min(BRIEF_WAIT_SECONDS if standbys.are_absent else standbys.patience, self.patience)
 
     def _hang_up(self, reason: str) -> None:
         """Cut the socket, so that the driver leaves a pipeline or a COPY as after a crash."""
-        self._hung_up = reason
+        self._hang_up_reason = reason
         with suppress(OSError), socket.socket(fileno=os.dup(self.fileno())) as end:
             end.shutdown(socket.SHUT_RDWR)
 
@@ -218,7 +223,7 @@ class WatchedConnection(Connection[TupleRow]):
         Closing the connection would not do: the session would go on waiting, with its locks.
         """
         try:
-            with self._beside() as other:
+            with self._connect_again() as other:
                 self._synchronous = _is_synchronous(other)
                 if self._synchronous:
                     self._cancelled |= _cancel_wait(other, self._pid)
@@ -231,11 +236,11 @@ class WatchedConnection(Connection[TupleRow]):
 @contextmanager
 def waits_limited(seconds: float = SERVING_SECONDS) -> Iterator[None]:
     """Within the block, let no connection of this process wait longer for one answer."""
-    WatchedConnection.longest = seconds
+    WatchedConnection.max_wait_seconds = seconds
     try:
         yield
     finally:
-        WatchedConnection.longest = float("inf")
+        WatchedConnection.max_wait_seconds = float("inf")
 
 
 def wait_replicated(connection: Connection[Any], *, briefly: bool = False) -> None:
@@ -254,7 +259,7 @@ def wait_replicated(connection: Connection[Any], *, briefly: bool = False) -> No
             connection.execute(_EMPTY_COMMIT)
         finally:
             connection.patience = LONG_WAIT_SECONDS
-    connection.standbys.absent = False
+    connection.standbys.are_absent = False
 
 
 def is_not_replicated(error: BaseException) -> bool:

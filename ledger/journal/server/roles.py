@@ -14,7 +14,7 @@ from psycopg import Connection
 from psycopg.rows import tuple_row
 from psycopg.sql import SQL, Composable, Identifier, Literal
 
-from ledger.journal.server.programs import MendFirst
+from ledger.journal.server.programs import SetupProblem
 
 APP_ROLE = "thidua_app"
 """The name of the service's role in the migrations, and in databases without a role of their own.
@@ -26,7 +26,7 @@ _RIGHT = re.compile(r"^(?:grant|revoke)\b[^;]*;", re.MULTILINE)
 _TO_SERVICE = re.compile(rf"^grant\b[^;]*\b{APP_ROLE};", re.MULTILINE)
 
 
-class RoleMissing(MendFirst):
+class RoleMissing(SetupProblem):
     """The service has no role and the owner may not create one; says who must run what."""
 
 
@@ -52,7 +52,7 @@ def serving(connection: Connection[Any]) -> list[str]:
     return [name for (name,) in cursor]
 
 
-def exists(connection: Connection[Any], role: str) -> bool:
+def role_exists(connection: Connection[Any], role: str) -> bool:
     """Return whether the server has a role."""
     cursor = connection.execute("select from pg_roles where rolname = %s", (role,))
     return cursor.rowcount > 0
@@ -63,7 +63,7 @@ def make_role(connection: Connection[Any], role: str, password: str | None) -> N
 
     Raises RoleMissing if the owner may not create it.
     """
-    if exists(connection, role):
+    if role_exists(connection, role):
         return
     statement = SQL("create role {} login").format(Identifier(role))
     try:
@@ -83,7 +83,7 @@ def set_password(connection: Connection[Any], role: str, password: str) -> None:
         raise RoleMissing(_advice_for_admin(connection, role, statement, password)) from None
 
 
-def elsewhere(connection: Connection[Any], role: str) -> list[str]:
+def other_databases_of(connection: Connection[Any], role: str) -> list[str]:
     """Return the other databases of the server in which a role has rights."""
     cursor = connection.cursor(row_factory=tuple_row).execute(
         "select distinct d.datname from pg_shdepend s join pg_database d on d.oid = s.dbid"
@@ -99,7 +99,7 @@ def without_rights(text: str) -> str:
     return _TO_SERVICE.sub("", text)
 
 
-_STANDING = """
+_CURRENT_RIGHTS_HASH = """
     with ours as (select oid, relname, relacl from pg_class where relnamespace = %(ledger)s)
     select coalesce(md5(string_agg(acl, ' ' order by acl)), '') from (
         select relname || relacl::text from ours
@@ -129,20 +129,20 @@ def grant(connection: Connection[Any], migrations: Iterable[str], roles: Iterabl
     role_names = [Identifier(role).as_string(connection) for role in roles]
     to_run += [of_service.replace(APP_ROLE, name) for name in role_names]
     statements = "\n".join(to_run)
-    if not statements or _mark(connection, statements) == _stored_mark(connection):
+    if not statements or _rights_hash(connection, statements) == _stored_rights_hash(connection):
         return
     connection.execute(statements.encode())
-    mark = Literal(_mark(connection, statements))
+    mark = Literal(_rights_hash(connection, statements))
     connection.execute(SQL("comment on table public.migrations is {}").format(mark))
 
 
-def _mark(connection: Connection[Any], statements: str) -> str:
+def _rights_hash(connection: Connection[Any], statements: str) -> str:
     """Return a hash of the current rights and of those to be granted."""
-    ((standing,),) = connection.execute(_STANDING).fetchall()
+    ((standing,),) = connection.execute(_CURRENT_RIGHTS_HASH).fetchall()
     return f"rights {sha256(f'{standing} {statements}'.encode()).hexdigest()}"
 
 
-def _stored_mark(connection: Connection[Any]) -> str | None:
+def _stored_rights_hash(connection: Connection[Any]) -> str | None:
     query = "select obj_description('public.migrations'::regclass, 'pg_class')"
     ((mark,),) = connection.execute(query).fetchall()
     return None if mark is None else str(mark)

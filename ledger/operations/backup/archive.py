@@ -34,7 +34,7 @@ _GZIP = 16 + zlib.MAX_WBITS
 _LEVEL = 3
 """Entries are mostly signatures and hashes: a higher level takes three times as long and saves 5 %.
 """
-_ABOUT = f"""\
+_README_TEXT = f"""\
 {FORMAT} {VERSION}
 Bản sao lưu của một sổ cái thi đua. Phục hồi bằng: thidua restore TỆP
 Khóa ký không nằm trong tệp này: giữ khóa ở nơi khác.
@@ -67,7 +67,7 @@ class PublicKey(BaseModel):
     vkey: str
 
 
-class Migrated(BaseModel):
+class AppliedMigration(BaseModel):
     """A migration that had run on the backup's tables."""
 
     model_config = ConfigDict(frozen=True)
@@ -95,13 +95,13 @@ class Summary(BaseModel):
     """The original ledger was closed, so this copy continues in its place."""
     program: str
     postgresql: str
-    migrations: tuple[Migrated, ...]
+    migrations: tuple[AppliedMigration, ...]
     keys: tuple[PublicKey, ...]
     """Keys needed to continue; their private keys are stored separately from this file."""
     parts: tuple[BackupPart, ...]
 
 
-class Written(NamedTuple):
+class FileDigest(NamedTuple):
     """The size and the SHA-256 of a finished backup file."""
 
     size: int
@@ -125,7 +125,7 @@ class Writer:
         self._digest = hashlib.sha256()
         self._size = 0
         self._parts: list[BackupPart] = []
-        self._member(_README, _ABOUT.encode())
+        self._member(_README, _README_TEXT.encode())
 
     @property
     def parts(self) -> tuple[BackupPart, ...]:
@@ -135,21 +135,21 @@ class Writer:
     def part(self, name: str, data: Iterable[bytes], columns: Iterable[str] = ()) -> None:
         """Write a part; if it has columns, each piece of the data is a row."""
         digest, size, rows, pieces = hashlib.sha256(), 0, 0, 0
-        waiting = bytearray()
+        buffer = bytearray()
         for row in data:
-            waiting += row
+            buffer += row
             rows += 1
-            while len(waiting) >= PIECE_BYTES:
+            while len(buffer) >= PIECE_BYTES:
                 pieces += 1
-                piece = bytes(waiting[:PIECE_BYTES])
-                del waiting[:PIECE_BYTES]
+                piece = bytes(buffer[:PIECE_BYTES])
+                del buffer[:PIECE_BYTES]
                 size += len(piece)
                 digest.update(piece)
                 self._piece(name, pieces, piece)
-        if waiting:
-            size += len(waiting)
-            digest.update(waiting)
-            self._piece(name, pieces + 1, bytes(waiting))
+        if buffer:
+            size += len(buffer)
+            digest.update(buffer)
+            self._piece(name, pieces + 1, bytes(buffer))
         columns = tuple(columns)
         self._parts.append(
             BackupPart(
@@ -161,11 +161,11 @@ class Writer:
             )
         )
 
-    def end(self, summary: Summary) -> Written:
+    def end(self, summary: Summary) -> FileDigest:
         """Write the summary and the checksum; return size and SHA-256 of the whole file."""
         self._member(_SUMMARY, summary.model_dump_json(indent=1).encode() + b"\n")
         self._write(_end(self._size, self._digest.hexdigest()))
-        return Written(self._size, self._digest.hexdigest())
+        return FileDigest(self._size, self._digest.hexdigest())
 
     def _piece(self, part: str, number: int, data: bytes) -> None:
         self._member(f"{part}/{number:08}.gz", zlib.compress(data, _LEVEL, _GZIP))
@@ -190,12 +190,11 @@ def read_summary(file: BinaryIO, report: Callable[[int], None] = lambda _: None)
     texts: dict[str, bytes] = {}
     for member in _members(file):
         if member.name == _END:
-            if member.head + member.rest() + file.read(3 * _BLOCK) != _end(
-                member.at, digest.hexdigest()
-            ):
+            ending = member.header + member.rest() + file.read(3 * _BLOCK)
+            if ending != _end(member.offset, digest.hexdigest()):
                 raise _damaged_error("nội dung không khớp mã SHA-256 ở cuối tệp")
             return _summary(texts.get(_SUMMARY, b""))
-        digest.update(member.head)
+        digest.update(member.header)
         if member.name in {_README, _SUMMARY}:
             texts[member.name] = member.text(digest.update)
             _check_version(texts.get(_README, b""))
@@ -221,18 +220,18 @@ def parts(file: BinaryIO, summary: Summary) -> Iterator[tuple[BackupPart, Iterat
     file.seek(0)
     members = _members(file)
     next(members).content()
-    waiting = next(members, None)
+    member = next(members, None)
     for part in summary.parts:
 
         def data(part: BackupPart = part) -> Iterator[bytes]:
-            nonlocal waiting
+            nonlocal member
             digest, size = hashlib.sha256(), 0
-            while waiting is not None and waiting.name.rpartition("/")[0] == part.name:
-                piece = _decompress(waiting.content())
+            while member is not None and member.name.rpartition("/")[0] == part.name:
+                piece = _decompress(member.content())
                 digest.update(piece)
                 size += len(piece)
                 yield piece
-                waiting = next(members, None)
+                member = next(members, None)
             if (size, digest.hexdigest()) != (part.bytes, part.sha256):
                 raise _changed_meanwhile()
 
@@ -253,8 +252,8 @@ class _Member(NamedTuple):
     """A member of the archive whose content is read next."""
 
     file: BinaryIO
-    at: int
-    head: bytes
+    offset: int
+    header: bytes
     name: str
     size: int
 

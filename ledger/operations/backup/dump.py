@@ -12,7 +12,7 @@ from typing import BinaryIO
 
 from ledger.english.phrases import phrase
 from ledger.log.beginning import APP_LINE
-from ledger.operations.backup.archive import BackupPart, BackupUnusable, Migrated, Summary
+from ledger.operations.backup.archive import AppliedMigration, BackupPart, BackupUnusable, Summary
 from ledger.operations.backup.tables import SCHEMAS
 from ledger.proofs.merkle.keys import VerifierKey
 from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
@@ -20,6 +20,7 @@ from ledger.proofs.signing.entry import KEY_AT, KEY_DIGITS
 _COPY = re.compile(rb'COPY (\w+)\.(\w+) \(([\w", ]+)\) FROM stdin;\n')
 _COPY_OTHER = re.compile(rb"COPY .* FROM stdin;\n")
 _SIGNER = re.compile(rb"\d+\t\\\\x.{%d}([0-9a-f]{%d})" % (2 * KEY_AT, 2 * KEY_DIGITS))
+"""Captures the signing key's id in a row of `ledger.entries`, whose entry is dumped in hex."""
 _END_OF_ROWS = b"\\.\n"
 _BEGINNING = b"--\n-- PostgreSQL database dump\n"
 _END = b"-- PostgreSQL database dump complete\n"
@@ -60,7 +61,7 @@ def read_dump_summary(file: BinaryIO) -> Summary:
     if not {_MIGRATIONS, _HEAD} <= rows_by_table.keys():
         raise BackupUnusable(phrase("bản pg_dump này không có sổ cái thi đua. Chưa ghi gì"))
     (head,) = rows_by_table[_HEAD]
-    migrations = [Migrated.model_validate(row) for row in rows_by_table[_MIGRATIONS]]
+    migrations = [AppliedMigration.model_validate(row) for row in rows_by_table[_MIGRATIONS]]
     return Summary(
         made_at=head["recorded_at"],
         position=int(head["position"]),
@@ -79,7 +80,7 @@ def dump_signers(file: BinaryIO) -> dict[str, VerifierKey | None]:
     """Return the keys that signed a dump's entries, by id; None where it has only the id."""
     file.seek(0)
     schema = takewhile(lambda line: not line.startswith(b"COPY "), file)
-    prefix = APP_LINE.encode()
+    prefix = APP_LINE.encode()  # the public keys are stored as such lines in a schema's comment
     vkeys = (line.split()[-1].decode() for line in schema if line.startswith(prefix))
     apps = {app.key_id.hex(): app for app in map(VerifierKey.parse, vkeys)}
     rows = next((rows for part, rows in _tables(file) if part.name == "ledger.entries"), iter(()))

@@ -22,7 +22,7 @@ from typing import IO
 
 from ledger.english.phrases import phrase
 from ledger.journal.checking import verdict
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.log.alarm import CannotRun
 
 _READ_BYTES = 1 << 20
@@ -59,7 +59,7 @@ def unpack(data: Iterable[bytes], into: Path) -> None:
     Raises CannotRun if it holds anything but files and directories, or a path that leads outside.
     """
     # `extractall(filter="data")` would accept links, overwrite files and take the stored modes.
-    with tarfile.open(fileobj=_Joined(data), mode="r|", bufsize=_READ_BYTES) as archive:
+    with tarfile.open(fileobj=_ChunkReader(data), mode="r|", bufsize=_READ_BYTES) as archive:
         for member in archive:
             path = PurePosixPath(member.name)
             if path.is_absolute() or ".." in path.parts or not (member.isreg() or member.isdir()):
@@ -134,7 +134,7 @@ def _open_consistent(file: Path) -> IO[bytes]:
             source.backup(target)
     except sqlite3.Error as error:
         copy.close()
-        if not is_there(file):
+        if not path_exists(file):
             raise FileNotFoundError(file) from None
         raise CannotRun(
             phrase(
@@ -148,23 +148,23 @@ def _open_consistent(file: Path) -> IO[bytes]:
     return copy
 
 
-class _Joined(RawIOBase):
+class _ChunkReader(RawIOBase):
     """Reads pieces of data as one file."""
 
     def __init__(self, pieces: Iterable[bytes]) -> None:
         self._pieces = iter(pieces)
-        self._waiting = b""
+        self._buffer = b""
 
     def readable(self) -> bool:
         return True
 
     def readinto(self, buffer: bytearray | memoryview) -> int:  # type: ignore[override]
-        while not self._waiting:
+        while not self._buffer:
             piece = next(self._pieces, None)
             if piece is None:
                 return 0
-            self._waiting = piece
-        chunk = self._waiting[: len(buffer)]
-        self._waiting = self._waiting[len(chunk) :]
+            self._buffer = piece
+        chunk = self._buffer[: len(buffer)]
+        self._buffer = self._buffer[len(chunk) :]
         buffer[: len(chunk)] = chunk
         return len(chunk)

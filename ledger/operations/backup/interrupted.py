@@ -8,21 +8,24 @@ from psycopg.sql import SQL, Identifier
 
 from ledger.english.phrases import phrase
 from ledger.journal.server.connecting import connect
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.log.alarm import CannotRun
 from ledger.operations.backup.tables import SCHEMA, tables
 
-_HOLDING = ("events", "commands", "files", "names")
+_CONTENT_TABLES = ("events", "commands", "files", "names")
 
 
-def draft_of(data: Path) -> Path:
+def restore_draft_directory(data: Path) -> Path:
     """Return the directory where a restore unpacks files; it exists until the restore ends."""
     return data / "restoring"
 
 
 def refuse_half_restored(owner: str, data: Path) -> None:
-    """Raise CannotRun after an interrupted restore, which would otherwise pass for a new ledger."""
-    if is_there(draft_of(data)):
+    """Raise CannotRun after an interrupted restore, which would otherwise pass for a new ledger.
+
+    `owner` is the connection string of the database's owner, and `data` the data directory.
+    """
+    if path_exists(restore_draft_directory(data)):
         with connect(owner) as connection:
             if not holds_ledger(connection):
                 raise CannotRun(
@@ -31,7 +34,7 @@ def refuse_half_restored(owner: str, data: Path) -> None:
                         "sự kiện nào của sổ. Hãy chạy lại «thidua restore TỆP» với cùng bản sao "
                         "lưu. Chỉ khi muốn bỏ việc phục hồi và bắt đầu một sổ mới mới xóa thư mục "
                         "{folder}",
-                        folder=draft_of(data),
+                        folder=restore_draft_directory(data),
                     )
                 )
 
@@ -41,6 +44,6 @@ def holds_ledger(connection: Connection[Any]) -> bool:
     table_names = {table.name for table in tables(connection) if table.schema == SCHEMA}
     return any(
         connection.execute(SQL("select from {} limit 1").format(Identifier(SCHEMA, name))).rowcount
-        for name in _HOLDING
+        for name in _CONTENT_TABLES
         if name in table_names
     )

@@ -22,7 +22,7 @@ def backups_folder(data: Path | None) -> Path | None:
 
 
 def back_up(folder: Path, today: date) -> None:
-    """Write today's backup into `backups_folder`, in place of an earlier one of the same day.
+    """Write today's backup into `folder`, in place of an earlier one of the same day.
 
     Raises Refused, with the command's error message, if it fails or takes too long.
     """

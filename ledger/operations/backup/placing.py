@@ -2,7 +2,8 @@
 
 An existing transparency log may have signed checkpoints after the backup was made. So it is
 kept, and is compared with the restored database before anything more is recorded.
-`draft` is the directory into which the backup's files were unpacked.
+`draft` is the directory into which the backup's files were unpacked. "Promises" are notes on disk
+of the events that were confirmed to users.
 """
 
 import json
@@ -14,26 +15,24 @@ from pathlib import Path
 from ledger.english.phrases import phrase
 from ledger.journal.checking import verdict
 from ledger.kernel.durable import make_directory
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
-from ledger.operations.backup.taking import LedgerPlace
+from ledger.operations.backup.taking import LedgerLocation
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.note import Note
 from ledger.proofs.merkle.policy import Policy
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.strict_parsing import MerkleError
 
 
-def refuse_older_log(draft: Path, place: LedgerPlace) -> None:
+def refuse_older_log(draft: Path, place: LedgerLocation) -> None:
     """Refuse if the existing log belongs to another ledger or is older than the backup's."""
     existing_log, backup_log = place.log_home / "log", draft / "log"
-    if not is_there(existing_log):
+    if not path_exists(existing_log):
         return
-    if (
-        _names(existing_log)
-        and _names(backup_log)
-        and not _names(existing_log) & _names(backup_log)
-    ):
+    existing_names = _names(existing_log)
+    backup_names = _names(backup_log) if existing_names else set()
+    if backup_names and backup_names.isdisjoint(existing_names):
         raise _in_the_way(existing_log, phrase("là của một sổ khác"))
     if _size(existing_log) < _size(backup_log):
         raise _in_the_way(existing_log, phrase("cũ hơn bản sao lưu"))
@@ -50,7 +49,7 @@ def _in_the_way(folder: Path, reason: str) -> CannotRun:
     )
 
 
-def place_files(draft: Path, place: LedgerPlace) -> bool:
+def place_files(draft: Path, place: LedgerLocation) -> bool:
     """Move files to their final place; return whether a log existed. It is kept with its promises.
 
     Everything is on disk before it is moved, and again when this returns. Otherwise a power cut
@@ -60,18 +59,19 @@ def place_files(draft: Path, place: LedgerPlace) -> bool:
     os.sync()  # on Linux this waits; syncing a log's many files one by one would take minutes
     make_directory(place.keys)
     for file in sorted((draft / "keys").glob("*.vkey")):
-        if not is_there(place.keys / file.name):
+        if not path_exists(place.keys / file.name):
             shutil.copyfile(file, place.keys / file.name)
     home = place.log_home
     make_directory(home)
-    had_log = is_there(home / "log")
+    had_log = path_exists(home / "log")
     for name in ("promises", verdict.FILE_NAME, "log"):
-        if is_there(draft / name) and not is_there(home / name):
+        if path_exists(draft / name) and not path_exists(home / name):
             source = draft / name
             if home != place.data:  # perhaps another file system, where a move is not one step
-                shutil.rmtree(near := home / ".restoring", ignore_errors=True)
-                near.mkdir()
-                source = Path(shutil.move(source, near))
+                staging = home / ".restoring"
+                shutil.rmtree(staging, ignore_errors=True)
+                staging.mkdir()
+                source = Path(shutil.move(source, staging))
                 os.sync()
             source.rename(home / name)
     shutil.rmtree(home / ".restoring", ignore_errors=True)

@@ -3,6 +3,10 @@
 First the whole backup is checked. Then its files are copied to their place, and the database is
 filled in one transaction. After a crash before the commit, the database is empty and the same
 command can be run again; after the commit, everything is restored.
+
+The "log" is the transparency log of signed events, kept in files. If the backup may lack later
+events, a restore mark blocks recording until a new log has begun, so that the old log never signs
+a second history. `owner` is the connection string of the database's owner.
 """
 
 import shutil
@@ -15,23 +19,23 @@ from psycopg import Connection, DataError, IntegrityError
 from psycopg.sql import SQL, Identifier
 
 from ledger.english.phrases import phrase
-from ledger.journal.erasure import Erased, erase_again
+from ledger.journal.erasure import ErasureCounts, erase_again
 from ledger.journal.migrations import Migration, migrate, shipped_migrations
 from ledger.journal.server.connecting import connect
 from ledger.kernel.durable import make_directory
-from ledger.kernel.system_errors import is_there
+from ledger.kernel.system_errors import path_exists
 from ledger.log.alarm import CannotRun
 from ledger.log.beginning import policy_file
-from ledger.log.restored import Restored, mark
+from ledger.log.restored import RestoreMark, write_restore_mark
 from ledger.operations.backup.archive import BackupPart, Summary, parts, read_summary
 from ledger.operations.backup.dump import dump_parts, dump_signers, is_dump, read_dump_summary
 from ledger.operations.backup.files import unpack
-from ledger.operations.backup.interrupted import draft_of, holds_ledger
+from ledger.operations.backup.interrupted import holds_ledger, restore_draft_directory
 from ledger.operations.backup.placing import place_files, refuse_older_log
-from ledger.operations.backup.tables import SCHEMAS, SPELLING, DumpedTable, root, tables
-from ledger.operations.backup.taking import FILES, LedgerPlace
+from ledger.operations.backup.tables import ROW_FORMAT_SETTINGS, SCHEMAS, DumpedTable, root, tables
+from ledger.operations.backup.taking import FILES, LedgerLocation
 from ledger.proofs.merkle.keys import VerifierKey
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.merkle.tree import EMPTY_ROOT
 
 _PATIENCE_SECONDS = 3
@@ -48,7 +52,7 @@ _FOREIGN_KEYS = """
 """
 # Counts other sessions. A service running on the empty ledger would continue in the restored one,
 # without checking whether that is behind its transparency log.
-_OTHERS = """
+_OTHER_SESSIONS = """
     select count(*) from pg_stat_activity
      where datname = current_database() and pid <> pg_backend_pid()
        and coalesce(backend_type, 'client backend') = 'client backend'
@@ -89,12 +93,12 @@ def check_backup(file: BinaryIO) -> Backup:
 class RestoreResult(NamedTuple):
     """The result of a restore."""
 
-    erased: Erased
+    erased: ErasureCounts
     kept_log: bool
     """A log existed and was kept; it may contain events recorded after the backup."""
     log_elsewhere: bool
     """There are signed entries but no log here; another machine may know later events."""
-    absent: tuple[str, ...] = ()
+    absent_tables: tuple[str, ...] = ()
     """Tables that the file lacks, as a dump of some schemas or tables does; they stay empty."""
     rights_in_doubt: bool = False
     """Whether roles, passwords or passes revoked after the backup may be valid again."""
@@ -117,7 +121,7 @@ def migrations_of(summary: Summary) -> list[Migration]:
 
 
 def refuse_occupied(owner: str) -> None:
-    """Refuse a database that contains any part of a ledger; other contents do not matter."""
+    """Refuse a database with any event, command, file or name; empty tables are fine."""
     with connect(owner) as connection:
         if holds_ledger(connection):
             raise CannotRun(
@@ -128,21 +132,23 @@ def refuse_occupied(owner: str) -> None:
             )
 
 
-def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Report) -> RestoreResult:
+def restore(
+    place: LedgerLocation, backup: Backup, *, complete: bool, report: Report
+) -> RestoreResult:
     """Restore the ledger of a checked backup into an empty database and a data directory.
 
     `complete`: nothing was recorded after the backup, so the old log continues.
     """
     refuse_occupied(place.owner)
     migrations = migrations_of(backup.summary)
-    _clear_empty(place.owner)
-    draft = draft_of(place.data)
+    _drop_empty_ledger(place.owner)
+    draft = restore_draft_directory(place.data)
     shutil.rmtree(draft, ignore_errors=True)  # left by a crash
     make_directory(draft)  # from here on every other command refuses, until the restore is complete
     migrate(place.owner, migrations, role=None)
     with connect(place.owner) as connection:
-        connection.execute(SPELLING.format("off"))
-        loading = _Loading(connection)
+        connection.execute(ROW_FORMAT_SETTINGS.format("off"))
+        loading = _TableLoader(connection)
         for part, data in backup.parts():
             report(part.name)
             if part.name == FILES:
@@ -151,47 +157,51 @@ def restore(place: LedgerPlace, backup: Backup, *, complete: bool, report: Repor
             else:
                 schema, _, name = part.name.partition(".")
                 loading.load(DumpedTable(name, part.columns, schema), data)
-        copy = _expect_whole(connection, backup)
+        restore_mark = _expect_complete(connection, backup)
         loading.end()
         erasures = erase_again(connection)
-        if not complete and is_there(policy_file(draft / "log")):  # else no log was signed here
-            mark(draft / "log", copy)
+        if not complete and path_exists(policy_file(draft / "log")):  # else no log was signed here
+            write_restore_mark(draft / "log", restore_mark)
         kept_log = place_files(draft, place)
-        if not complete and backup.is_dump and copy.root != EMPTY_ROOT:
-            mark(place.log_home / "log", copy)  # a log stored with a dump may be as old as that
+        if not complete and backup.is_dump and restore_mark.root != EMPTY_ROOT:
+            # A log that was stored with a dump may be as old as the dump, so mark it too.
+            write_restore_mark(place.log_home / "log", restore_mark)
         # A crash before the commit leaves the log without its ledger. Then nothing can be
         # recorded, and the next run finds the log and keeps it.
     shutil.rmtree(draft, ignore_errors=True)
-    log_elsewhere = copy.root != EMPTY_ROOT and not is_there(policy_file(place.log_home / "log"))
-    return RestoreResult(erasures, kept_log, log_elsewhere, tuple(loading.absent), not complete)
+    log_elsewhere = restore_mark.root != EMPTY_ROOT and not path_exists(
+        policy_file(place.log_home / "log")
+    )
+    absent = tuple(loading.unloaded_tables)
+    return RestoreResult(erasures, kept_log, log_elsewhere, absent, rights_in_doubt=not complete)
 
 
-class _Loading:
+class _TableLoader:
     """Fills the tables of a restored ledger while their triggers and foreign keys are off.
 
-    So the tables may come in any order; a dump has them in that of the alphabet.
+    So the tables may come in any order; a dump has them in alphabetical order.
     """
 
     def __init__(self, connection: Connection[Any]) -> None:
         self._connection = connection
         self._tables = {table.part: table for table in tables(connection)}
         self._temporary = {table.part for table in tables(connection, temporary=True)}
-        self.absent = list(self._tables)
-        self._switch("disable")
-        self._keys = connection.execute(_FOREIGN_KEYS, ([*SCHEMAS],)).fetchall()
-        for schema, table, key, _ in self._keys:
+        self.unloaded_tables = list(self._tables)
+        self._switch_triggers("disable")
+        self._foreign_keys = connection.execute(_FOREIGN_KEYS, ([*SCHEMAS],)).fetchall()
+        for schema, table, key, _ in self._foreign_keys:
             statement = SQL("alter table {} drop constraint {}")
             connection.execute(statement.format(Identifier(schema, table), Identifier(key)))
 
     def load(self, table: DumpedTable, data: Iterable[bytes]) -> None:
-        """Load rows into a table, replacing those that the migrations inserted."""
+        """Load rows in place of those that migrations inserted; skip tables of temporary data."""
         if table.part in self._temporary:  # a dump has sessions and unsent letters too
             return
-        if table.part not in self.absent:
+        if table.part not in self.unloaded_tables:
             raise CannotRun(
                 phrase("bản sao lưu có bảng {part} mà cấu trúc của nó không có", part=table.part)
             )
-        self.absent.remove(table.part)
+        self.unloaded_tables.remove(table.part)
         name = table.identifier
         self._connection.execute(SQL("delete from {}").format(name))
         try:
@@ -211,7 +221,7 @@ class _Loading:
 
     def end(self) -> None:
         """Restore foreign keys and triggers. Raises CannotRun if a reference is dangling."""
-        for schema, table, key, definition in self._keys:
+        for schema, table, key, definition in self._foreign_keys:
             statement = SQL("alter table {} add constraint {} {}")
             try:
                 self._connection.execute(
@@ -219,12 +229,12 @@ class _Loading:
                 )
             except IntegrityError as error:
                 raise _damaged_error(table, error.diag.message_detail) from None
-        self._switch("enable")
+        self._switch_triggers("enable")
 
-    def _switch(self, way: str) -> None:
+    def _switch_triggers(self, action: str) -> None:
         for table in self._tables.values():
             self._connection.execute(
-                SQL("alter table {} {} trigger user").format(table.identifier, SQL(way))
+                SQL("alter table {} {} trigger user").format(table.identifier, SQL(action))
             )
 
 
@@ -239,7 +249,7 @@ def _damaged_error(table: str, detail: str | None) -> CannotRun:
     )
 
 
-def _clear_empty(owner: str) -> None:
+def _drop_empty_ledger(owner: str) -> None:
     """Drop the tables of an empty ledger, as the backup's may belong to another release."""
     with connect(owner) as connection:
         if not tables(connection):
@@ -264,7 +274,7 @@ def _clear_empty(owner: str) -> None:
 def _await_others_gone(connection: Connection[Any]) -> None:
     """Wait briefly for other sessions to end. Raises CannotRun if the database stays in use."""
     end = time.monotonic() + _PATIENCE_SECONDS
-    while connection.execute(_OTHERS).fetchone() != (0,):
+    while connection.execute(_OTHER_SESSIONS).fetchone() != (0,):
         if time.monotonic() > end:
             raise CannotRun(
                 phrase(
@@ -276,10 +286,11 @@ def _await_others_gone(connection: Connection[Any]) -> None:
         connection.execute("select pg_stat_clear_snapshot()")
 
 
-def _expect_whole(connection: Connection[Any], backup: Backup) -> Restored:
-    """Check that all events and entries of the backup are there; return the last position.
+def _expect_complete(connection: Connection[Any], backup: Backup) -> RestoreMark:
+    """Check the loaded events against the backup's summary; return a mark of the restore.
 
-    A backup of a ledger from which events were deleted has fewer events than positions.
+    Raises CannotRun if the last position, the number of events or the Merkle root differs. A backup
+    of a ledger from which events were deleted has fewer events than positions.
     """
     summary = backup.summary
     rows = {} if backup.is_dump else {part.name: part.rows for part in summary.parts}
@@ -297,4 +308,4 @@ def _expect_whole(connection: Connection[Any], backup: Backup) -> Restored:
                 position=summary.position,
             )
         )
-    return Restored(summary.origin or "", summary.position, tree_root, summary.made_at)
+    return RestoreMark(summary.origin or "", summary.position, tree_root, summary.made_at)

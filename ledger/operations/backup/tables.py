@@ -13,14 +13,14 @@ from typing import Any, NamedTuple
 from psycopg import Connection
 from psycopg.sql import SQL, Composed, Identifier
 
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tree import Frontier
 
 SCHEMA = "ledger"
 SCHEMAS = (SCHEMA, "desk")
 """The schemas whose tables are backed up and restored."""
 # The format of rows must not depend on the server's settings or version.
-SPELLING = """
+ROW_FORMAT_SETTINGS = """
     set local datestyle to 'ISO, YMD'; set local timezone to 'UTC'; set local bytea_output to 'hex';
     set local intervalstyle to 'postgres'; set local extra_float_digits to 1;
     set local client_encoding to 'UTF8'; set local statement_timeout to 0;
@@ -59,10 +59,10 @@ class DumpedTable(NamedTuple):
         """Return its name for a statement."""
         return Identifier(self.schema, self.name)
 
-    def copy(self, way: str) -> Composed:
+    def copy(self, direction: str) -> Composed:
         """Return the statement that copies its rows, `to stdout` or `from stdin`."""
         columns = SQL(", ").join(map(Identifier, self.columns))
-        return SQL("copy {} ({}) {}").format(self.identifier, columns, SQL(way))
+        return SQL("copy {} ({}) {}").format(self.identifier, columns, SQL(direction))
 
 
 def tables(connection: Connection[Any], *, temporary: bool = False) -> list[DumpedTable]:
@@ -82,7 +82,7 @@ def rows_of(connection: Connection[Any], table: DumpedTable) -> Iterator[bytes]:
 
 
 def root(connection: Connection[Any]) -> bytes:
-    """Return the root of the log's tree over all entries."""
+    """Return the Merkle root over the stored leaf hashes of all events, read in batches."""
     if DumpedTable("entries", ("position", "entry", "leaf")) not in tables(connection):
         return Frontier().root()
     tree = Frontier()

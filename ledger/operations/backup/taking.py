@@ -15,18 +15,24 @@ from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.server.connecting import connect
 from ledger.kernel.durable import rename_new, sync_directory
-from ledger.kernel.system_errors import NO_ROOM, is_there
+from ledger.kernel.system_errors import DISK_FULL_ERRNOS, path_exists
 from ledger.log.alarm import CannotRun
-from ledger.operations.backup.archive import Migrated, PublicKey, Summary, Writer, Written
+from ledger.operations.backup.archive import (
+    AppliedMigration,
+    FileDigest,
+    PublicKey,
+    Summary,
+    Writer,
+)
 from ledger.operations.backup.files import pack_files
-from ledger.operations.backup.tables import SPELLING, root, rows_of, tables
-from ledger.proofs.merkle.reading import base64_of
+from ledger.operations.backup.tables import ROW_FORMAT_SETTINGS, root, rows_of, tables
+from ledger.proofs.merkle.strict_parsing import base64_of
 
 FILES = "files"
 """The part with the log, the promises and the public keys."""
 
 
-class LedgerPlace(NamedTuple):
+class LedgerLocation(NamedTuple):
     """Where a ledger is stored, without its secret keys."""
 
     owner: str
@@ -43,14 +49,14 @@ class LedgerPlace(NamedTuple):
         return self.shared or self.data
 
 
-def take(
-    place: LedgerPlace,
+def take_backup(
+    place: LedgerLocation,
     file: BinaryIO,
     *,
     origin: str | None,
     keys: tuple[PublicKey, ...],
     last: bool,
-) -> tuple[Summary, Written]:
+) -> tuple[Summary, FileDigest]:
     """Write a backup; return its summary, and size and SHA-256 of the file.
 
     `last` says that the ledger was closed before (`ledger.journal.server.closing`).
@@ -59,7 +65,7 @@ def take(
     writer.part(FILES, pack_files(place.log_home, place.keys))
     with connect(place.owner) as connection:
         connection.isolation_level = IsolationLevel.REPEATABLE_READ
-        connection.execute(SPELLING.format("on"))
+        connection.execute(ROW_FORMAT_SETTINGS.format("on"))
         ledger_tables = tables(connection)
         if not ledger_tables:
             raise CannotRun(
@@ -88,7 +94,7 @@ def take(
             program=version("thidua-ledger"),
             postgresql=connection.info.parameter_status("server_version") or "?",
             migrations=tuple(
-                Migrated(number=number, name=name, sha256=digest)
+                AppliedMigration(number=number, name=name, sha256=digest)
                 for number, name, digest in migrations
             ),
             keys=keys,
@@ -105,7 +111,7 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
     and must not be replaced, another run is writing it, or the disk is full.
     """
     draft = file.with_name(f".{file.name}.new")
-    if is_there(file) and not replace:
+    if path_exists(file) and not replace:
         raise CannotRun(
             phrase("đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó", file=file)
         )
@@ -118,7 +124,9 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
                 fcntl.flock(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 raise CannotRun(phrase("một lệnh khác đang ghi {file}", file=file)) from None
-            if not is_there(draft) or not os.path.samestat(draft.stat(), os.fstat(stream.fileno())):
+            if not path_exists(draft) or not os.path.samestat(
+                draft.stat(), os.fstat(stream.fileno())
+            ):
                 # Another run has just ended, so the file opened here is its finished backup.
                 raise CannotRun(phrase("một lệnh khác vừa ghi xong {file}", file=file))
             try:
@@ -139,7 +147,7 @@ def new_file(file: Path, *, replace: bool) -> Iterator[BinaryIO]:
             phrase("đã có tệp {file}; chọn tên khác, hoặc thêm --replace để thay nó", file=file)
         ) from None
     except OSError as error:
-        if error.errno in NO_ROOM:
+        if error.errno in DISK_FULL_ERRNOS:
             raise CannotRun(
                 phrase(
                     "đĩa chứa {folder} đã đầy: không có bản sao lưu nào được giữ lại; hãy giải "

@@ -3,7 +3,7 @@
 import ledger.aggregates  # noqa: F401 — registers every topic
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap.database import (
-    TooPowerful,
+    ServiceOverprivileged,
     ensure_read_models,
     owner_address,
     prepare,
@@ -13,10 +13,15 @@ from ledger.operations.bootstrap.database import (
     refuse_owner,
     upgrade,
 )
-from ledger.operations.bootstrap.keys import make_keys, refuse_lost, refuse_stranger, signing_app
+from ledger.operations.bootstrap.keys import (
+    make_keys,
+    refuse_lost_keys,
+    refuse_unaccepted_key,
+    signing_app,
+)
 from ledger.operations.bootstrap.log import (
+    checkpoint_holders,
     first_log,
-    keepers,
     keyring,
     log_directory,
     log_key,
@@ -29,8 +34,8 @@ from ledger.operations.bootstrap.log import (
     refuse_behind,
     remote_signer,
     settle_log,
-    speaking_of,
     warn,
+    warning_about,
 )
 from ledger.operations.bootstrap.opening import POOL_SIZE, Addresses, addresses, open_ledger
 from ledger.proofs.signing.keys import KeyUnusable
@@ -40,11 +45,11 @@ __all__ = [
     "Addresses",
     "CannotRun",
     "KeyUnusable",
-    "TooPowerful",
+    "ServiceOverprivileged",
     "addresses",
+    "checkpoint_holders",
     "ensure_read_models",
     "first_log",
-    "keepers",
     "keyring",
     "log_directory",
     "log_key",
@@ -61,14 +66,14 @@ __all__ = [
     "promises",
     "rebuild",
     "refuse_behind",
-    "refuse_lost",
+    "refuse_lost_keys",
     "refuse_missing_owner",
     "refuse_owner",
-    "refuse_stranger",
+    "refuse_unaccepted_key",
     "remote_signer",
     "settle_log",
     "signing_app",
-    "speaking_of",
     "upgrade",
     "warn",
+    "warning_about",
 ]

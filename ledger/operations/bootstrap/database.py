@@ -11,30 +11,35 @@ import psycopg
 from psycopg.conninfo import conninfo_to_dict
 
 from ledger.english.phrases import phrase
-from ledger.exports.reporting.access import shared_readers
-from ledger.exports.reporting.layout import extend
+from ledger.exports.reporting.access import shared_reader_warnings
+from ledger.exports.reporting.layout import extend_schema
 from ledger.journal.beside import code_keys
 from ledger.journal.checking.checked_reads import CheckedReads, Damaged
-from ledger.journal.checking.known_keys import due
+from ledger.journal.checking.known_keys import next_signing_key
 from ledger.journal.checking.verdict import WHAT_TO_DO
 from ledger.journal.event_rows import last_position
 from ledger.journal.migrations import APP_ROLE, migrate, needs_migration
 from ledger.journal.server.addresses import for_role
-from ledger.journal.server.connecting import connect, look, only_reads
-from ledger.journal.server.logins import PasswordUnknown, Service, renew_password, service_login
+from ledger.journal.server.connecting import check_address, connect, is_standby
+from ledger.journal.server.logins import (
+    PasswordUnknown,
+    ServiceLogin,
+    renew_password,
+    service_login,
+)
 from ledger.journal.server.postgres import ServerUnavailable, database, no_connection
-from ledger.journal.server.roles import elsewhere, role_of, serving
+from ledger.journal.server.roles import other_databases_of, role_of, serving
 from ledger.kernel.bilingual import both
 from ledger.log.alarm import CannotRun
-from ledger.log.appointment import appointed_at
+from ledger.log.appointment import appointed_witness_address
 from ledger.operations.backup.interrupted import refuse_half_restored
 from ledger.operations.bootstrap.log import keyring, log_view, missing_events, warn
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.database_checks import (
-    refuse_leftover,
-    refuse_many,
-    refuse_missing,
-    refuse_second,
+    refuse_hosting_settings,
+    refuse_leftover_database,
+    refuse_missing_ledger,
+    refuse_second_database,
 )
 from ledger.projections import tables
 from ledger.projections.rebuilding import Rebuild, Report
@@ -52,16 +57,16 @@ def owner_address(
     existing log, and an interrupted restore may continue. Raises CannotRun if the settings point
     to the wrong database, or an earlier restore was interrupted.
     """
-    refuse_many(settings)
+    refuse_hosting_settings(settings)
     refuse_missing_owner(settings)
     _name_office_ledger(settings)
-    refuse_second(settings, must_exist=must_exist, log_counts=not restores)
+    refuse_second_database(settings, must_exist=must_exist, log_counts=not restores)
     with database(settings.database_url, settings.data, programs=settings.pg_bin) as owner:
         if not restores:
             refuse_half_restored(owner, settings.data)
-            refuse_leftover(settings, owner)
+            refuse_leftover_database(settings, owner)
         if must_exist:
-            refuse_missing(owner)
+            refuse_missing_ledger(owner)
         yield owner
 
 
@@ -101,9 +106,9 @@ def prepare(owner: str, settings: Settings, *, despite_damage: bool = False) -> 
     """
     service = _service(owner, settings)
     with connect(owner) as connection:
-        if only_reads(connection):
-            if needs_migration(connection) or tables.stale(connection, PROJECTIONS):
-                raise ServerUnavailable(ONLY_READS)
+        if is_standby(connection):
+            if needs_migration(connection) or tables.has_stale_tables(connection, PROJECTIONS):
+                raise ServerUnavailable(OUTDATED_STANDBY)
             return service.address
     migrate(owner, role=service.role, password=_password_of(service))
     _encrypt_code_keys(owner, settings)
@@ -112,11 +117,11 @@ def prepare(owner: str, settings: Settings, *, despite_damage: bool = False) -> 
     _extend_reports(owner, settings)
     if settings.app_url:
         with _blaming_app_url():
-            look(settings.app_url)
+            check_address(settings.app_url)
     return service.address
 
 
-ONLY_READS = (
+OUTDATED_STANDBY = (
     "máy chủ PostgreSQL chỉ cho đọc (đang là máy dự phòng), mà cơ sở dữ liệu ở đó chưa được nâng "
     "cấp cho bản chương trình này: hãy chạy «thidua migrate» và «thidua rebuild» trên máy chủ chính"
 )
@@ -140,28 +145,30 @@ def upgrade(owner: str, settings: Settings, *, new_password: bool = False) -> li
     _encrypt_code_keys(owner, settings)
     for obstacle in _extend_reports(owner, settings):
         warn(f"lược đồ reports chưa được nâng cấp hết, dịch vụ sẽ thử lại: {obstacle}")
-    for says in shared_readers(owner):
+    for says in shared_reader_warnings(owner):
         warn(says)
     return ran
 
 
 def _encrypt_code_keys(owner: str, settings: Settings) -> None:
-    """Encrypt the keys of one-time codes that are in plain text or under a former application key.
+    """Encrypt the secrets of one-time sign-in codes that are unencrypted or under a former key.
 
-    An old backup can bring such keys at any time. Without the key that signs now, they wait.
+    An old backup can bring such secrets at any time. They are left as they are if the application's
+    current signing key is not available.
     """
     # An event about keys that cannot be decoded must not stop the verification that reports it.
     with suppress(LookupError, ValueError), connect(owner) as connection:
         if stored_keys := code_keys.stored_keys(connection):
-            available, signing_id = keyring(settings).readable_apps(), due(connection).k
+            available = keyring(settings).readable_apps()
+            signing_id = next_signing_key(connection).key_id
             if signing := next((key for key in available if key.k == signing_id), None):
-                for write in code_keys.encrypting_with(signing, stored_keys, available):
+                for write in code_keys.reencryption_writes(signing, stored_keys, available):
                     connection.execute(*write)
 
 
 def _extend_reports(owner: str, settings: Settings) -> list[str]:
     """Create or upgrade the `reports` schema if it is in this database; return any obstacles."""
-    return extend(owner, home=True) if settings.reports and not settings.reports_url else []
+    return extend_schema(owner, home=True) if settings.reports and not settings.reports_url else []
 
 
 def prepare_restored(owner: str, settings: Settings) -> str | None:
@@ -181,7 +188,7 @@ def prepare_restored(owner: str, settings: Settings) -> str | None:
                 missing=missing,
             )
         )
-    if settings.witness is None and (address := appointed_at(log_view(settings))):
+    if settings.witness is None and (address := appointed_witness_address(log_view(settings))):
         warn(
             phrase(
                 "CHÚ Ý: sổ vẫn cần nhân chứng của nơi cũ, ở {address}; không gặp được nó thì việc "
@@ -196,7 +203,7 @@ def prepare_restored(owner: str, settings: Settings) -> str | None:
         except PasswordUnknown:
             with connect(owner) as connection:
                 role = role_of(connection.info.dbname)
-                if elsewhere(connection, role):
+                if other_databases_of(connection, role):
                     raise
             renew_password(owner, settings.data)
             prepare(owner, settings)
@@ -207,16 +214,16 @@ def prepare_restored(owner: str, settings: Settings) -> str | None:
     return None
 
 
-def _service(owner: str, settings: Settings) -> Service:
+def _service(owner: str, settings: Settings) -> ServiceLogin:
     """Return the service's role and its address."""
     if settings.app_url:
-        return Service(_user_of(settings.app_url), settings.app_url)
+        return ServiceLogin(_user_of(settings.app_url), settings.app_url)
     if settings.database_url is None:
-        return Service(APP_ROLE, for_role(owner, APP_ROLE))
+        return ServiceLogin(APP_ROLE, for_role(owner, APP_ROLE))
     return service_login(owner, settings.data)
 
 
-def _password_of(service: Service) -> str | None:
+def _password_of(service: ServiceLogin) -> str | None:
     password = conninfo_to_dict(service.address).get("password")
     return None if password is None else str(password)
 
@@ -262,11 +269,11 @@ def ensure_read_models(owner: str, checked_reads: CheckedReads | None = None) ->
         events = last_position(connection)
     if missing and events:
         english = f"Rebuilding missing or outdated read models from {events} events …"
-        warn(both(REBUILT.format(names=", ".join(missing), events=events), english))
+        warn(both(REBUILDING_MESSAGE.format(names=", ".join(missing), events=events), english))
         rebuild(owner, missing, checked=checked_reads)
 
 
-REBUILT = (
+REBUILDING_MESSAGE = (
     "bảng đọc {names} chưa có hoặc do một phiên bản khác của chương trình lập: đang dựng lại từ "
     "{events} sự kiện (như thidua rebuild) …"
 )
@@ -286,7 +293,7 @@ def rebuild(
     return work.run(report)
 
 
-class TooPowerful(Exception):
+class ServiceOverprivileged(Exception):
     """The service's address could rewrite the journal; the text says so, in Vietnamese."""
 
 
@@ -302,7 +309,7 @@ def refuse_owner(service: str) -> None:
         ).fetchone()
     if row is None or row[1]:
         role = row[0] if row else "?"
-        raise TooPowerful(
+        raise ServiceOverprivileged(
             f"vai trò {role} của dịch vụ có quyền sửa hoặc xóa sổ; hãy dùng vai trò chỉ được đọc "
             "và thêm (THIDUA_APP_URL), hoặc bỏ trống để dùng vai trò được tạo khi nâng cấp"
         )

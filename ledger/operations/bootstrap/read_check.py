@@ -6,9 +6,9 @@ verdict file, which holds the results of verification.
 
 from ledger.journal.checking.checked_reads import CheckedReads
 from ledger.journal.checking.verdict import VerdictFile
-from ledger.log.succession import first_of
+from ledger.log.succession import first_log_directory
 from ledger.log.view import LogView
-from ledger.log.vouching import Vouching
+from ledger.log.vouching import LogEvidence
 from ledger.operations.bootstrap.log import keyring, log_view
 from ledger.proofs.signing.keys import Keyring
 from ledger.settings import Settings
@@ -21,8 +21,8 @@ def read_check(log: LogView | None, keys: Keyring | None) -> CheckedReads:
     """
     if log is None and keys is None:
         return CheckedReads()
-    verdicts = VerdictFile(first_of(log.directory).parent if log else None)
-    return CheckedReads(Vouching(log, keys.known_apps if keys else tuple), verdicts)
+    verdicts = VerdictFile(first_log_directory(log.directory).parent if log else None)
+    return CheckedReads(LogEvidence(log, keys.known_app_keys if keys else tuple), verdicts)
 
 
 def configured_read_check(settings: Settings) -> CheckedReads:

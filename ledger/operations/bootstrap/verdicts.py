@@ -1,7 +1,12 @@
 """Verify a ledger against its own keys and log, and store the result as its verdict (ADR 21).
 
-The verdict is a file outside the database that lists the tampering found, by subject. It also
-lists losses: damaged data that the operator has accepted as unrecoverable.
+The verdict is an append-only file outside the database. It lists the tampering found, by subject
+(what failed). It also lists losses, which are damaged data that the operator has accepted as
+unrecoverable, and the verifier's `findings` that merely follow from them. Only what is in neither
+of these two lists counts as tampering. A "passed" line clears the earlier failures.
+
+Two checks feed it: the verifier, and `_scan`, which applies the check of ordinary reads to all
+stored data. `owner` is the connection string of the database's owner.
 """
 
 from collections.abc import Sequence
@@ -13,7 +18,7 @@ import psycopg
 from ledger.audit.evidence.findings import FORKED, TAMPERED
 from ledger.audit.verification import Discrepancy, Request, VerificationResult, verify_ledger
 from ledger.audit.verification.finding import SIGNED, TIMES
-from ledger.audit.verification.verifier import NOT_REBUILT, UNCOMPARED, Report
+from ledger.audit.verification.verifier import NOT_REBUILT_REMARK, READ_ONLY_REMARK, Report
 from ledger.english.phrases import phrase
 from ledger.journal.checking.checked_reads import CheckedReads, UnknownSigner
 from ledger.journal.checking.damage_scan import all_damage
@@ -23,8 +28,8 @@ from ledger.journal.migrations import EditedMigration, needs_migration
 from ledger.journal.server.connecting import connect
 from ledger.operations.bootstrap.read_check import configured_read_check
 from ledger.operations.bootstrap.verification_request import verification_request
-from ledger.operations.troubles import trouble_of
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.operations.troubles import error_for_operator
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from ledger.proofs.signing.keys import KeyUnusable
 from ledger.settings import Settings
 
@@ -56,36 +61,44 @@ def verify_and_note(
     before = checked_reads.verdicts.read()
     is_full = request.signatures and not (request.quick or request.since)
     # A lost stream may have been repaired since; it is then verified like any other.
-    damages = _scan(checked_reads, request.conninfo) if is_full and before.losses else None
-    losses = before.losses if damages is None else before.losses & damages.keys()
-    request = replace(request, lost=losses)
+    losses = before.losses
+    damages: dict[str, Discrepancy] = {}
+    if is_full and losses:
+        damages = _scan(checked_reads, request.conninfo)
+        losses = losses & damages.keys()
+    request = replace(request, lost_streams=losses)
     result = judged_result = verify_ledger(request, report)
     findings = _tampering(result.findings)
+    # Something new failed: find the damaged data, and discount failures for lack of a public key.
     if findings.keys() - before.findings:
         damages = damages or _scan(checked_reads, request.conninfo)
         judged_result = _despite_missing_keys(request, result)
         findings = _tampering(judged_result.findings)
+    accepted_subjects = before.findings | before.losses
     tampering = {
         subject: finding
-        for subject, finding in ((damages or {}) | findings).items()
-        if subject not in before.findings | before.losses
+        for subject, finding in (damages | findings).items()
+        if subject not in accepted_subjects
     }
     checked_reads.verdicts.note_failures(
-        ((subject, f.says) for subject, f in tampering.items()), before.length
+        ((subject, finding.says) for subject, finding in tampering.items()), before.length
     )
-    is_conclusive = judged_result.events and not {UNCOMPARED, NOT_REBUILT} & {
-        *judged_result.remarks
-    }
-    has_passed = is_full and is_conclusive and judged_result.code != FORKED and not tampering
+    has_passed = is_full and _may_clear_verdict(judged_result) and not tampering
     if has_passed and (before.failures or losses != before.losses):
         pass_line = VerdictLine(
             kind="passed",
-            clears=before.length,
+            clears=before.length,  # a file offset: failures noted during this run remain
             losses=(*sorted(losses),),
             findings=(*findings,),
         )
         checked_reads.verdicts.append(pass_line)
     return Verification(result, tampering)
+
+
+def _may_clear_verdict(result: VerificationResult) -> bool:
+    """Return whether a verification saw events, skipped no check and found no fork of the log."""
+    has_skipped_checks = not {READ_ONLY_REMARK, NOT_REBUILT_REMARK}.isdisjoint(result.remarks)
+    return bool(result.events) and not has_skipped_checks and result.code != FORKED
 
 
 def verify_unattended(
@@ -104,7 +117,7 @@ def verify_unattended(
             settings, replace(request, processes=0) if in_one_process else request
         )
     except (psycopg.Error, OSError, MerkleError, KeyUnusable, EditedMigration) as error:
-        raise NotVerified(settings.without_secrets(trouble_of(error))) from error
+        raise NotVerified(settings.without_secrets(error_for_operator(error))) from error
 
 
 def _tampering(findings: Sequence[Discrepancy]) -> dict[str, Discrepancy]:

@@ -1,13 +1,18 @@
-"""What a verification of the configured ledger reads, and whom it trusts."""
+"""Build the request to verify the configured ledger: what to read, and which keys to trust.
+
+Events are signed with the application's keys (`apps`) and published in a transparency log, a
+Merkle tree whose signed heads are checkpoints. A policy names the trusted log and its witnesses.
+The promises file lists, outside the database, the events that were confirmed to users.
+"""
 
 from collections.abc import Callable
 from pathlib import Path
 
-from ledger.audit.evidence.checkpoint_checks import trust_of
+from ledger.audit.evidence.checkpoint_checks import parse_trust
 from ledger.audit.verification import Request
 from ledger.operations.bootstrap.log import keyring, log_view, promise_file
 from ledger.proofs.merkle.note import Note
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from ledger.proofs.signing.signatures import verify
 from ledger.settings import Settings
 
@@ -21,11 +26,15 @@ def verification_request(
     *,
     signatures: bool = True,
 ) -> Request:
-    """Return what to verify. The given policy says whom to trust, or else the log's own does."""
+    """Return what to verify. `owner` is the connection string of the database's owner.
+
+    A `policy` file replaces both the log's own policy and the application keys known here. `pin`
+    is a checkpoint file that somebody kept; `since` is one up to which all was verified before.
+    """
     view = log_view(settings)
-    apps = keyring(settings).known_apps()
+    apps = keyring(settings).known_app_keys()
     text = policy.read_bytes() if policy else view.policy_text()
-    trust = None if text is None else _parse_file(policy, trust_of, text, verify)
+    trust = None if text is None else _parse_file(policy, parse_trust, text, verify)
     if policy and trust:
         apps = trust.apps
     return Request(

@@ -23,7 +23,7 @@ def new_address(data: Path) -> str:
     return f"{PATH}/{secret}"
 
 
-def opens(ledger: Ledger, data: Path, secret: str) -> bool:
+def is_setup_secret(ledger: Ledger, data: Path, secret: str) -> bool:
     """Return whether a secret is that of the one-time address, and the ledger is still empty."""
     try:
         stored_hash = (data / FIRST_START).read_bytes()
@@ -32,12 +32,12 @@ def opens(ledger: Ledger, data: Path, secret: str) -> bool:
     return secrets.compare_digest(stored_hash, _hash(secret)) and not ledger.journal.head()[0]
 
 
-def is_awaited(ledger: Ledger, data: Path | None) -> bool:
+def is_setup_awaited(ledger: Ledger, data: Path | None) -> bool:
     """Return whether the ledger still waits for somebody to open its one-time address."""
     return data is not None and (data / FIRST_START).exists() and not ledger.journal.head()[0]
 
 
-def forget_used(ledger: Ledger, data: Path) -> None:
+def forget_used_address(ledger: Ledger, data: Path) -> None:
     """Delete the hash once the ledger has an event, lest the URL work on an emptied database."""
     if ledger.journal.head()[0]:
         (data / FIRST_START).unlink(missing_ok=True)

@@ -24,17 +24,17 @@ from ledger.questions.organising.directory import (
 )
 
 Preparation = Literal["rules", "season", "units", "criteria", "people", "letterhead", "backup"]
-_NAMED = 3
+_MAX_NAMED = 3
 """The most units or clusters that a line lists by name; for more, it gives a count."""
 
 
 class Checklist(NamedTuple):
-    """What is missing of each preparation, in Vietnamese; nothing, if it is done."""
+    """What is missing of each preparation, in Vietnamese; an empty text if it is done."""
 
     missing: Mapping[Preparation, str]
     council: Council
     season: SeasonListed | None
-    """The council's running season."""
+    """The council's running season, or else the first that the directory lists for it."""
     regulation: str | None
     """The regulation that the office issued last."""
     without_criteria: tuple[str, ...]
@@ -46,12 +46,12 @@ def checklist(ledger: Ledger) -> Checklist:
     council = first_council(ledger)
     today = ledger.today()
     names = names_now(ledger)
-    seasons = [s for s in directory(ledger).seasons if s.council == council.code(1)]
-    running = (s for s in seasons if not s.closed and s.starts_on <= today)
+    seasons = [season for season in directory(ledger).seasons if season.council == council.code(1)]
+    running = (season for season in seasons if not season.closed and season.starts_on <= today)
     season = next(running, seasons[0] if seasons else None)
     regulations = [regulation.code(1) for regulation in ledger.regulations.issued_regulations()]
     clusters = units_in_season(ledger, season.season) if season else {}
-    bare = _without_criteria(ledger, season.season, clusters) if season else ()
+    without_criteria = _without_criteria(ledger, season.season, clusters) if season else ()
     staffed_units = _staffed_units(ledger, today)
     unstaffed_units = sorted(
         {unit for units in clusters.values() for unit in units} - staffed_units
@@ -59,7 +59,7 @@ def checklist(ledger: Ledger) -> Checklist:
 
     def name_or_count(codes: Iterable[str], noun: str) -> str:
         labels = [names.get(code, code) for code in codes]
-        return "; ".join(labels) if len(labels) <= _NAMED else f"{len(labels)} {noun}"
+        return "; ".join(labels) if len(labels) <= _MAX_NAMED else f"{len(labels)} {noun}"
 
     missing: dict[Preparation, str] = {
         "rules": "Chưa ghi quy chế thi đua của cơ quan.",
@@ -76,7 +76,11 @@ def checklist(ledger: Ledger) -> Checklist:
         missing["season"] = "" if season.regulation else f"{season.name} chưa áp dụng quy định nào."
     if clusters:
         missing["units"] = ""
-        missing["criteria"] = f"Còn thiếu của: {name_or_count(bare, 'cụm, khối')}." if bare else ""
+        missing["criteria"] = (
+            f"Còn thiếu của: {name_or_count(without_criteria, 'cụm, khối')}."
+            if without_criteria
+            else ""
+        )
         missing["people"] = (
             f"Chưa mời ai của: {name_or_count(unstaffed_units, 'đơn vị')}."
             if unstaffed_units
@@ -86,7 +90,9 @@ def checklist(ledger: Ledger) -> Checklist:
         missing["letterhead"] = ""
     if last_backup(ledger):
         missing["backup"] = ""
-    return Checklist(missing, council, season, regulations[-1] if regulations else None, bare)
+    return Checklist(
+        missing, council, season, regulations[-1] if regulations else None, without_criteria
+    )
 
 
 def _without_criteria(

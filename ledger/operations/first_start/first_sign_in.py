@@ -20,20 +20,20 @@ from ledger.questions.organising.accounts import accounts_of
 _FILE = "first-sign-in"
 
 
-def locked_out(ledger: Ledger) -> list[Actor]:
+def locked_out_admins(ledger: Ledger) -> list[Actor]:
     """Return today's administrators if none of them has a password or an issuer's account."""
     admins = list(administrators(ledger))
     for admin in admins:
-        local = local_accounts.own(ledger, admin.person)
+        local = local_accounts.local_account_of(ledger, admin.person)
         issuers = {account.issuer for account in accounts_of(ledger, admin.person)}
-        if (local and local.ready) or issuers - {local_accounts.LOCAL}:
+        if (local and local.has_password) or issuers - {local_accounts.LOCAL}:
             return []
     return admins
 
 
 def renew_address(ledger: Ledger, data: Path) -> str | None:
     """End the last address and return the path of a new one; None if nobody is locked out."""
-    admins = locked_out(ledger)
+    admins = locked_out_admins(ledger)
     if not admins:
         end_address(data)
         return None
@@ -48,13 +48,13 @@ def end_address(data: Path) -> None:
     (data / _FILE).unlink(missing_ok=True)
 
 
-def admitted_by(ledger: Ledger, data: Path, secret: str) -> list[Actor]:
+def admins_admitted_by(ledger: Ledger, data: Path, secret: str) -> list[Actor]:
     """Return the administrators whom a secret lets in; none if it is wrong or was used."""
     try:
         stored_hash = (data / _FILE).read_bytes()
     except FileNotFoundError:
         return []
-    admins = locked_out(ledger)
+    admins = locked_out_admins(ledger)
     return admins if secrets.compare_digest(stored_hash, _hash(ledger, admins, secret)) else []
 
 

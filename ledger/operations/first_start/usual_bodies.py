@@ -1,6 +1,8 @@
 """The kinds of office (loại cơ quan), with the setup form's defaults for each.
 
 The defaults are the names of the usual organisations (`bodies`) and the year's first day.
+At every level of government, `BodyKind.DISTRICT` is the authority that organises the emulation,
+and `BodyKind.CITY` is the one above it. UBND (Ủy ban nhân dân) is a People's Committee.
 """
 
 import re
@@ -23,23 +25,27 @@ class OfficeKind(NamedTuple):
     viet: str
     level: Level
     bodies: Mapping[BodyKind, str]
-    areas: tuple[str, ...] = ()
+    area_prefixes: tuple[str, ...] = ()
     """What the name of such an area begins with, the usual word first; none if it is no area."""
 
 
-_OF_COMMUNE = {
+_COMMUNE_BODIES = {
     BodyKind.DISTRICT: "UBND {}",
     BodyKind.PARTY_COMMITTEE: "Đảng ủy {}",
     BodyKind.CITY: "UBND cấp tỉnh",
 }
 OFFICE_KINDS: Mapping[str, OfficeKind] = {
-    "WARD": OfficeKind("Phường", "COMMUNE", _OF_COMMUNE, ("phường",)),
-    "COMMUNE": OfficeKind("Xã, đặc khu", "COMMUNE", _OF_COMMUNE, ("xã", "đặc khu")),
-    "DEPARTMENT": OfficeKind("Sở, ngành", "CITY", {**_OF_COMMUNE, BodyKind.DISTRICT: "{}"}),
+    "WARD": OfficeKind("Phường", "COMMUNE", _COMMUNE_BODIES, ("phường",)),
+    "COMMUNE": OfficeKind("Xã, đặc khu", "COMMUNE", _COMMUNE_BODIES, ("xã", "đặc khu")),
+    "DEPARTMENT": OfficeKind("Sở, ngành", "CITY", {**_COMMUNE_BODIES, BodyKind.DISTRICT: "{}"}),
     "PROVINCE": OfficeKind(
         "Tỉnh, thành phố",
         "CITY",
-        {**_OF_COMMUNE, BodyKind.PARTY_COMMITTEE: "Đảng ủy UBND {}", BodyKind.CITY: "Chính phủ"},
+        {
+            **_COMMUNE_BODIES,
+            BodyKind.PARTY_COMMITTEE: "Đảng ủy UBND {}",
+            BodyKind.CITY: "Chính phủ",
+        },
         ("tỉnh", "thành phố"),
     ),
     "SCHOOL": OfficeKind(
@@ -72,10 +78,12 @@ def proposed_names(office: str, kind: OfficeKind) -> dict[str, str]:
     >>> proposed_names("Mẫu", OFFICE_KINDS["COMMUNE"])["PARTY_COMMITTEE"]
     'Đảng ủy xã Mẫu'
     """
-    if kind.areas:
+    if kind.area_prefixes:
         office = _COMMITTEE.sub("", office)
-        area = next((word for word in kind.areas if office.lower().startswith(f"{word} ")), None)
-        office = area + office[len(area) :] if area else f"{kind.areas[0]} {office}"
+        area = next(
+            (word for word in kind.area_prefixes if office.lower().startswith(f"{word} ")), None
+        )
+        office = area + office[len(area) :] if area else f"{kind.area_prefixes[0]} {office}"
     return {
         "COUNCIL": f"Hội đồng Thi đua - Khen thưởng {office}",
         BodyKind.STANDING_BODY.value: f"{Role.STANDING_BODY.viet} {office}",
@@ -90,4 +98,5 @@ def proposed_first_day(kind: OfficeKind, today: date) -> date:
     datetime.date(2026, 8, 1)
     """
     month = _SCHOOL_BEGINS if kind is OFFICE_KINDS["SCHOOL"] else 1
-    return date(today.year - (today.month < month), month, 1)
+    year = today.year - 1 if today.month < month else today.year
+    return date(year, month, 1)

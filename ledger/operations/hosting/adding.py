@@ -17,13 +17,13 @@ import psycopg
 from psycopg.sql import SQL, Identifier
 
 from ledger.journal.server.connecting import connect
-from ledger.journal.server.passwords import Login, keep, new_password, stored_login
-from ledger.journal.server.roles import exists, make_role, role_of
+from ledger.journal.server.passwords import Login, new_password, store_login, stored_login
+from ledger.journal.server.roles import make_role, role_exists, role_of
 from ledger.kernel import durable
 from ledger.kernel.values import VIETNAM
 from ledger.log.alarm import CannotRun
 from ledger.operations.bootstrap import addresses, keyring
-from ledger.operations.hosting.inheriting import host_of, settings_for
+from ledger.operations.hosting.ledger_settings import host_of, settings_for
 from ledger.operations.hosting.listing import (
     HOST,
     LISTING,
@@ -36,7 +36,7 @@ from ledger.operations.hosting.register import LOCK, Register
 from ledger.settings import FIRST_START, Settings
 
 _DRAFTS = ".drafts"
-_FORMER = ".removed"
+_REMOVED_DIRECTORY = ".removed"
 """Where the directory of a removed ledger goes when another ledger gets its name."""
 
 
@@ -67,11 +67,9 @@ def add_ledger(
     """
     host = f"{name}.{host_of(register.service)}" if host is None else host.lower()
     database = f"so_{name.replace('-', '_')}_{secrets.token_hex(3)}"
-    listing, draft = (
-        Listing(name, host, database, own_settings or {}),
-        register.directory / _DRAFTS / name,
-    )
-    with changing(register):
+    listing = Listing(name, host, database, own_settings or {})
+    draft = register.directory / _DRAFTS / name
+    with lock_register(register):
         _refuse_faults(register, listing)
         settings = settings_for(register.service, register.server, listing, draft)
         _clear_drafts(register)
@@ -90,7 +88,7 @@ def add_ledger(
 
 
 @contextmanager
-def changing(register: Register) -> Iterator[None]:
+def lock_register(register: Register) -> Iterator[None]:
     """Wait until no other command changes the register, on any host."""
     durable.make_directory(register.directory)
     with (register.directory / LOCK).open("ab") as lock:
@@ -134,15 +132,16 @@ def make_database(server: str, database: str, data: Path, template: str = "templ
     login = stored_login(data) or Login(role_of(database), new_password())
     names = Identifier(database), Identifier(login.role), Identifier(template)
     with connect(server, autocommit=True) as connection:
-        may = "select from pg_roles where rolname = current_user"
-        if not connection.execute(
-            f"{may} and (rolsuper or rolcreatedb and rolcreaterole)"
-        ).rowcount:
+        may_create = connection.execute(
+            "select from pg_roles where rolname = current_user"
+            " and (rolsuper or rolcreatedb and rolcreaterole)"
+        ).rowcount
+        if not may_create:
             raise CannotRun(
                 "vai trò trong DATABASE_URL phải được lập cơ sở dữ liệu và vai trò; người quản trị "
                 f"PostgreSQL hãy chạy: ALTER ROLE {connection.info.user} CREATEDB CREATEROLE"
             )
-        keep(data, login)
+        store_login(data, login)
         make_role(connection, login.role, login.password)
         for statement in (
             "create database {0} template {2} encoding 'UTF8' allow_connections false",
@@ -155,19 +154,21 @@ def make_database(server: str, database: str, data: Path, template: str = "templ
 
 def _set_aside(former: Path) -> None:
     if former.exists():
-        durable.make_directory(former.parent / _FORMER)
+        durable.make_directory(former.parent / _REMOVED_DIRECTORY)
         now = datetime.now(VIETNAM)
-        durable.move(former, former.parent / _FORMER / f"{former.name}-{now:%Y%m%d-%H%M%S-%f}")
+        durable.move(
+            former, former.parent / _REMOVED_DIRECTORY / f"{former.name}-{now:%Y%m%d-%H%M%S-%f}"
+        )
 
 
 def _clear_drafts(register: Register) -> None:
     """Remove the directories, databases and roles of ledgers that never entered the register."""
     listed_databases = {listing.database for listing in register.listings()}
     for draft in (register.directory / _DRAFTS).glob("*"):
-        if (draft / LISTING).exists() and (
-            database := read_listing(draft).database
-        ) not in listed_databases:
-            drop_database(register.server, database)
+        if (draft / LISTING).exists():
+            database = read_listing(draft).database
+            if database not in listed_databases:
+                drop_database(register.server, database)
         shutil.rmtree(draft)
 
 
@@ -184,5 +185,5 @@ def drop_database(server: str, database: str) -> None:
     with connect(server, autocommit=True) as connection:
         statement = SQL("drop database if exists {} with (force)").format(Identifier(database))
         connection.execute(statement)
-        if exists(connection, role):  # `if exists` needs the right to drop roles even for none
+        if role_exists(connection, role):  # `if exists` needs the right to drop roles even for none
             connection.execute(SQL("drop role {}").format(Identifier(role)))

@@ -1,6 +1,7 @@
 """Read and write a listing, the file `ledger.toml` in a hosted ledger's data directory.
 
-It gives the ledger's host name, database and own settings, and makes it part of the register.
+One operator can host many ledgers; the register is the list of them. A listing puts its ledger in
+the register, and gives the ledger's host name, database and own settings.
 """
 
 import json
@@ -11,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ledger.kernel import durable
-from ledger.kernel.system_errors import why
+from ledger.kernel.system_errors import os_error_reason
 from ledger.log.alarm import CannotRun
 
 LISTING = "ledger.toml"
@@ -25,12 +26,12 @@ HOST = re.compile(rf"(?=.{{,200}}$)(?:{_LABEL}\.)+(?![0-9]+$){_LABEL}")
 
 @dataclass(frozen=True, slots=True)
 class Listing:
-    """A ledger of the register. `own` are its own settings, by the names of their variables."""
+    """One hosted ledger. `own_settings` is keyed by the names of the settings' variables."""
 
     name: str
     host: str
     database: str
-    own: Mapping[str, str] = field(default_factory=dict, repr=False)
+    own_settings: Mapping[str, str] = field(default_factory=dict, repr=False)
 
 
 def read_listing(directory: Path) -> Listing:
@@ -39,7 +40,7 @@ def read_listing(directory: Path) -> Listing:
     try:
         content = tomllib.loads(file.read_text("utf-8"))
     except OSError as error:
-        raise CannotRun(f"không đọc được {file}: {why(error)}") from None
+        raise CannotRun(f"không đọc được {file}: {os_error_reason(error)}") from None
     except ValueError as error:
         raise CannotRun(f"{file} không đúng dạng TOML ({error})") from None
     name, host, database = (content.pop(key, None) for key in ("name", "host", "database"))
@@ -63,9 +64,9 @@ def read_listing(directory: Path) -> Listing:
 def write_listing(directory: Path, listing: Listing) -> None:
     """Write a listing; only its owner may read it, since settings can be secrets."""
     top = {"name": listing.name, "host": listing.host, "database": listing.database}
-    text = f"{_lines(top)}\n[settings]\n{_lines(listing.own)}"
+    text = f"{_toml_lines(top)}\n[settings]\n{_toml_lines(listing.own_settings)}"
     durable.replace(directory / LISTING, text.encode(), mode=0o600)
 
 
-def _lines(values: Mapping[str, str]) -> str:
+def _toml_lines(values: Mapping[str, str]) -> str:
     return "".join(f"{key} = {json.dumps(v, ensure_ascii=False)}\n" for key, v in values.items())

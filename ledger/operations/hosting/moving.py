@@ -1,4 +1,8 @@
-"""Move a hosted ledger in (prepare its keys and database for a restore) or out of the register."""
+"""Move a hosted ledger in (prepare its keys and database for a restore) or out of the register.
+
+The register is the directory of the ledgers that one service hosts. A ledger's "listing" is its
+file `ledger.toml` there. An "origin" is the name of a ledger's signed transparency log.
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -6,20 +10,25 @@ from pathlib import Path
 
 import psycopg
 
-from ledger.journal.server.programs import MendFirst
+from ledger.journal.server.programs import SetupProblem
 from ledger.kernel import durable
 from ledger.ledger import DATABASE_AWAY
 from ledger.log.alarm import CannotRun
-from ledger.log.appointment import appointed_at
+from ledger.log.appointment import appointed_witness_address
 from ledger.operations.bootstrap import keyring, log_view
-from ledger.operations.database_checks import recorded
-from ledger.operations.hosting.adding import changing, drop_database, has_database, make_database
+from ledger.operations.database_checks import recorded_event_count
+from ledger.operations.hosting.adding import (
+    drop_database,
+    has_database,
+    lock_register,
+    make_database,
+)
 from ledger.operations.hosting.listing import LISTING, REMOVED
-from ledger.operations.hosting.oversight import dismiss
 from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.shared_services import dismiss_from_reports
 from ledger.operations.hosting.state import state_of
-from ledger.operations.troubles import trouble_of
-from ledger.proofs.merkle.reading import MerkleError
+from ledger.operations.troubles import error_for_operator
+from ledger.proofs.merkle.strict_parsing import MerkleError
 from ledger.proofs.signing.keys import KeyUnusable, origin_of
 from ledger.settings import Settings
 
@@ -46,16 +55,16 @@ def bring_keys(register: Register, source: Path, settings: Settings) -> None:
 
 
 def _origins(settings: Settings) -> set[str]:
-    return {origin_of(app) for app in keyring(settings).known_apps()}
+    return {origin_of(app) for app in keyring(settings).known_app_keys()}
 
 
 @contextmanager
-def database_again(register: Register, name: str) -> Iterator[Settings]:
+def with_database_recreated(register: Register, name: str) -> Iterator[Settings]:
     """Yield a listed ledger's settings, with a new database if its own is lost.
 
     If the block fails before a ledger is in the new database, that is dropped again.
     """
-    with changing(register):
+    with lock_register(register):
         settings, database = register.settings_of(name), register.listing(name).database
         if has_database(register.server, database):
             yield settings
@@ -65,7 +74,7 @@ def database_again(register: Register, name: str) -> Iterator[Settings]:
             yield settings
         except BaseException:
             with suppress(psycopg.Error):
-                if not recorded(str(settings.database_url)):
+                if not recorded_event_count(str(settings.database_url)):
                     drop_database(register.server, database)
             raise
 
@@ -73,10 +82,11 @@ def database_again(register: Register, name: str) -> Iterator[Settings]:
 def remove_ledger(register: Register, name: str, *, anyway: bool = False) -> list[str]:
     """Take a ledger out of the register by renaming its listing; return notes for the operator.
 
-    Its database and directory stay, since a service may still be writing there. Raises CannotRun
-    if the ledger may be in use, unless `anyway` is set.
+    It is also dismissed from the shared reporting database. Its own database and directory stay,
+    since a service may still be writing there. Raises CannotRun if the ledger may be in use, unless
+    `anyway` is set.
     """
-    with changing(register):
+    with lock_register(register):
         data = register.directory_of(name)
         state = None if anyway else state_of(register, name)
         stage = state and state.stage
@@ -91,16 +101,16 @@ def remove_ledger(register: Register, name: str, *, anyway: bool = False) -> lis
                 "trước; vẫn muốn đưa nó ra khỏi danh sách thì thêm --anyway"
             )
         try:
-            notes = dismiss(register, name)
-        except (CannotRun, MendFirst, psycopg.Error, *DATABASE_AWAY) as error:
-            cause = register.service.without_secrets(trouble_of(error))
+            notes = dismiss_from_reports(register, name)
+        except (CannotRun, SetupProblem, psycopg.Error, *DATABASE_AWAY) as error:
+            cause = register.service.without_secrets(error_for_operator(error))
             left = f"CHÚ Ý: chưa đưa được sổ «{name}» ra khỏi kho báo cáo chung ({cause})"
             log = "NHẬT_KÝ"
             with suppress(CannotRun, KeyUnusable):
                 log = keyring(register.settings_of(name)).app().origin
             notes = [f"{left}: chủ kho hãy chạy «thidua reports dismiss {log}»."]
         with suppress(CannotRun, OSError):
-            if stage != "EMPTY" and appointed_at(log_view(register.settings_of(name))):
+            if stage != "EMPTY" and appointed_witness_address(log_view(register.settings_of(name))):
                 notes.append(
                     "Ở nơi mới, sổ vẫn cần nhân chứng của nơi này cho đến khi ở đó chạy «thidua "
                     "log release-witness» hoặc đặt nhân chứng khác."

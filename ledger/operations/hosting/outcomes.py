@@ -11,7 +11,7 @@ from typing import Literal
 from pydantic import AwareDatetime, BaseModel, ValidationError
 
 from ledger.kernel import durable
-from ledger.kernel.system_errors import why
+from ledger.kernel.system_errors import os_error_reason
 from ledger.operations.bootstrap import warn
 from ledger.operations.hosting.listing import LISTING
 
@@ -36,18 +36,18 @@ def last_outcome(data: Path, work: Work) -> LastRun | None:
 
 
 def note_outcome(data: Path, work: Work, says: str, *, good: bool) -> None:
-    """Note how the work has just ended, if the data directory is one of a register."""
+    """Record how the work has just ended; only for a hosted ledger, which has a listing file."""
     if not (data / LISTING).exists():
         return
     now = datetime.now(UTC)
     before = last_outcome(data, work)
-    last_good = now if good else before.last_good if before else None
-    outcome = LastRun(at=now, good=good, says=says, last_good=last_good)
+    earlier_success = before.last_good if before else None
+    outcome = LastRun(at=now, good=good, says=says, last_good=now if good else earlier_success)
     file = data / f"last-{work}.json"
     try:
-        durable.place(file, outcome.model_dump_json().encode(), over=lambda _: True)
+        durable.write_shared(file, outcome.model_dump_json().encode(), over=lambda _: True)
     except OSError as error:  # the work itself is done
-        warn(f"không ghi được {file}: {why(error)}")
+        warn(f"không ghi được {file}: {os_error_reason(error)}")
 
 
 def forget_failure(data: Path, work: Work) -> None:

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ledger.journal.server.postgres import database
 from ledger.log.alarm import CannotRun
-from ledger.operations.hosting.inheriting import refuse_shared, settings_for
+from ledger.operations.hosting.ledger_settings import refuse_per_ledger_settings, settings_for
 from ledger.operations.hosting.listing import LISTING, NAME, REMOVED, Listing, read_listing
 from ledger.settings import Settings
 
@@ -34,10 +34,10 @@ class Register:
         self.directory = directory_of(service)
         self.service = service
         self.server = server
-        self._read: dict[str, tuple[tuple[int, int], Listing]] = {}
+        self._listing_cache: dict[str, tuple[tuple[int, int], Listing]] = {}
         """Parsed listings by ledger name, each with its file's inode and modification time."""
         self._hosts: dict[str, str] = {}
-        """Maps host names to ledger names, as of the last scan by `name_at`."""
+        """Maps host names to ledger names, as of the last scan by `name_for_host`."""
         self._had_ledgers = False
 
     def names(self) -> list[str]:
@@ -66,9 +66,10 @@ class Register:
             status = (data / LISTING).stat()
         except OSError:
             return read_listing(data)  # raises CannotRun with the reason
-        version, entry = (status.st_ino, status.st_mtime_ns), self._read.get(name)
+        version = status.st_ino, status.st_mtime_ns
+        entry = self._listing_cache.get(name)
         if entry is None or entry[0] != version:
-            entry = self._read[name] = version, read_listing(data)
+            entry = self._listing_cache[name] = version, read_listing(data)
         return entry[1]
 
     def listings(self) -> list[Listing]:
@@ -79,23 +80,23 @@ class Register:
                 readable.append(self.listing(name))
         return readable
 
-    def name_at(self, host: str) -> str | None:
+    def name_for_host(self, host: str) -> str | None:
         """Return the name of the ledger for a `Host` header, or None unless exactly one has it.
 
         A cached host costs a check of one listing. Any other host causes a scan of all listings.
         """
-        if name := self.known_at(host):
+        if name := self.cached_name_for_host(host):
             return name
         claims: dict[str, list[str]] = {}
         for listing in self.listings():
             claims.setdefault(listing.host, []).append(listing.name)
         self._hosts = {hostname: names[0] for hostname, names in claims.items() if len(names) == 1}
-        return self._hosts.get(_bare(host))
+        return self._hosts.get(_bare_host(host))
 
-    def known_at(self, host: str) -> str | None:
+    def cached_name_for_host(self, host: str) -> str | None:
         """Return the cached ledger name for a host if its listing still agrees, or None."""
         with suppress(KeyError, CannotRun):
-            if (listing := self.listing(self._hosts[_bare(host)])).host == _bare(host):
+            if (listing := self.listing(self._hosts[_bare_host(host)])).host == _bare_host(host):
                 return listing.name
         return None
 
@@ -119,7 +120,7 @@ def directory_of(service: Settings) -> Path:
     """Return the register's directory. Raises CannotRun as `Register` does."""
     if service.ledgers is None:
         raise CannotRun("thiếu THIDUA_LEDGERS, thư mục chứa các sổ (xem docs/operator/province.md)")
-    refuse_shared(service)
+    refuse_per_ledger_settings(service)
     return service.ledgers
 
 
@@ -135,7 +136,7 @@ def names_in(directory: Path) -> list[str]:
         return []
 
 
-def _bare(host: str) -> str:
+def _bare_host(host: str) -> str:
     """Return a `Host` header in lower case, without its port or a trailing dot."""
     return host.partition(":")[0].lower().removesuffix(".")
 

@@ -19,14 +19,14 @@ from psycopg import Connection
 from ledger.journal.event_rows import last_position
 from ledger.journal.migrations import needs_migration
 from ledger.journal.server.closing import is_closed
-from ledger.kernel.patience import within
+from ledger.kernel.time_limit import call_with_timeout
 from ledger.log.alarm import CannotRun
 from ledger.log.restored import restore_mark
 from ledger.log.view import Cosigner
 from ledger.operations.bootstrap import first_log, log_view, promise_file
 from ledger.operations.failed_acts import failed_act
 from ledger.operations.health import (
-    HANGING_SECONDS,
+    CHECK_TIMEOUT_SECONDS,
     Faults,
     LedgerHealth,
     ServicePart,
@@ -38,7 +38,7 @@ from ledger.operations.hosting.register import Register
 from ledger.operations.hosting.saved_keys import keys_unsaved
 from ledger.operations.hosting.upgraded import NOT_MIGRATED
 from ledger.operations.probes import reports_trouble
-from ledger.operations.troubles import trouble_of
+from ledger.operations.troubles import error_for_operator
 from ledger.proofs.signing.promises import last_promised
 from ledger.settings import Settings
 
@@ -80,7 +80,7 @@ class LedgerState:
     """Who cosigned the newest checkpoint last; a remote witness comes before the local one."""
     faults: list[str] = field(default_factory=list)
     """The faults as lines to print, in Vietnamese; empty if the ledger is healthy."""
-    unwell: Faults = field(default_factory=dict)
+    faults_by_part: Faults = field(default_factory=dict)
     """The faults for programs to look up: maps each failing part of the service to its message."""
     keys_unsaved: bool = False
     """Whether the ledger's current keys or own settings are not known to have a saved copy."""
@@ -99,14 +99,14 @@ def states_of(register: Register, names: Iterable[str] | None = None) -> Iterato
         try:
             # The arguments are timeout, key and function. Calls with equal keys share a thread;
             # the function serves as its own unique key, so this call is shared with no other.
-            yield within(3 * HANGING_SECONDS, ask, ask)
+            yield call_with_timeout(3 * CHECK_TIMEOUT_SECONDS, ask, ask)
         except TimeoutError:
-            yield silent(name)
+            yield unresponsive_state(name)
 
 
-def silent(name: str) -> LedgerState:
+def unresponsive_state(name: str) -> LedgerState:
     """Return the state of a ledger that does not answer."""
-    return LedgerState(name, faults=[SILENT], unwell={ServicePart.ACTS: SILENT})
+    return LedgerState(name, faults=[SILENT], faults_by_part={ServicePart.ACTS: SILENT})
 
 
 def state_of(
@@ -125,26 +125,27 @@ def state_of(
     try:
         settings, state.host = register.settings_of(name), register.listing(name).host
     except CannotRun as damaged:
-        state.faults, state.unwell = [str(damaged)], {ServicePart.ACTS: NOT_SERVED}
+        state.faults, state.faults_by_part = [str(damaged)], {ServicePart.ACTS: NOT_SERVED}
         return state
     state.address = settings.address
     common_faults = common_faults or {}
     faults: Faults = {}
-    if register.name_at(state.host) != name:
+    if register.name_for_host(state.host) != name:
         faults[ServicePart.ACTS] = f"một sổ khác cũng ghi tên miền {state.host}"
     try:
-        # `&=` does not short-circuit: `_is_at_rest` always runs, and sets `state.last_witness`.
-        sparing &= _is_at_rest(settings, state) and not (data / _WATCHED).exists()
+        # This runs even without `sparing`, because it sets `state.last_witness`.
+        is_quiet = _is_at_rest(settings, state) and not (data / _WATCHED).exists()
+        sparing = sparing and is_quiet
         state.keys_unsaved = not sparing and keys_unsaved(settings)
         if restore_mark(first_log(settings)):
             faults[ServicePart.HISTORY] = _RESTORED.format(name)
     except Exception as error:  # noqa: BLE001 — damage of any kind is what is looked for
-        faults[ServicePart.LOG] = trouble_of(error)
+        faults[ServicePart.LOG] = error_for_operator(error)
     health = LedgerHealth(
         settings, None if sparing else settings.database_url, common_faults=common_faults
     )
     # `health.faults()` calls this hook with its database connection, before its own queries.
-    health.first = partial(_note_stage, state)
+    health.before_database_checks = partial(_note_stage, state)
     faults = health.faults() | faults
     if not faults and why_not_served(data):  # its reason may quote what the ledger holds
         faults[ServicePart.ACTS] = NOT_SERVED
@@ -152,13 +153,13 @@ def state_of(
         _note_watched(data, faults)
     if settings.reports and not faults:
         state.reports_trouble = reports_trouble(data)
-    state.unwell = {
+    state.faults_by_part = {
         part: _COMMAND.sub(f"--ledger {name} ", settings.without_secrets(cause))
         for part, cause in faults.items()
     }
     state.faults = [
         cause if part is ServicePart.ACTS else f"{part.value}: {cause}"
-        for part, cause in state.unwell.items()
+        for part, cause in state.faults_by_part.items()
     ]
     return state
 
@@ -177,14 +178,17 @@ def _note_stage(state: LedgerState, connection: Connection[Any]) -> str | None:
     if needs_migration(connection):
         return NOT_MIGRATED
     events = last_position(connection)
-    state.stage = "MOVED" if is_closed(connection) else "OPEN" if events else "EMPTY"
+    if is_closed(connection):
+        state.stage = "MOVED"
+    else:
+        state.stage = "OPEN" if events else "EMPTY"
     return None
 
 
 def _is_at_rest(settings: Settings, state: LedgerState) -> bool:
     """Return whether the last command was recorded and is covered by a checkpoint.
 
-    It also sets `state.last_witness`.
+    Also False if the service could not open the ledger. It sets `state.last_witness` too.
     """
     view = log_view(settings)
     promises = promise_file(settings)

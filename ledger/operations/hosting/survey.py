@@ -3,9 +3,9 @@
 import threading
 from time import monotonic
 
-from ledger.operations.health import Faults, in_time, shared_faults
+from ledger.operations.health import Faults, shared_faults, with_directory_timeout
 from ledger.operations.hosting.register import Register
-from ledger.operations.hosting.state import LedgerState, silent, state_of
+from ledger.operations.hosting.state import LedgerState, state_of, unresponsive_state
 from ledger.operations.probes import CONNECT_SECONDS
 
 FRESH_SECONDS = 15
@@ -21,77 +21,73 @@ class Survey:
     def __init__(
         self, register: Register, *, patience: float = PATIENCE_SECONDS, sparing: bool = False
     ) -> None:
-        """Take the register, and how many seconds a ledger and a reader wait at most.
+        """Take the list of hosted ledgers, and the seconds after which one counts as unresponsive.
 
-        `sparing` as for `state_of`, for a survey that is asked all the time.
+        With `sparing`, a probe of a healthy ledger usually checks only files (see `state_of`). That
+        suits a survey that is asked all the time.
         """
         self._register, self._patience, self._sparing = register, patience, sparing
         self._changed = threading.Condition()
         self._states: dict[str, LedgerState] = {}
-        self._shared: Faults = {}
-        self._asked: dict[str, float] = {}
+        self._common_faults: Faults = {}
+        self._probing_since: dict[str, float] = {}
         """Since when each ledger is being asked."""
-        self._ended: float | None = -float("inf")
+        self._round_ended_at: float | None = -float("inf")
         """When the last round had asked its last ledger; None while one is under way."""
 
     def states(self, common_faults: Faults | None = None) -> dict[str, LedgerState | None]:
         """Return each ledger's state by name; None for one that has not answered yet.
 
-        Raises Hanging if the register's directory does not respond.
+        Raises DirectoryTimeout if the register's directory does not respond.
         """
         register = self._register
-        common_faults = (
-            shared_faults(register.service, register.server)
-            if common_faults is None
-            else common_faults
-        )
-        names = in_time(register.directory, register.names)
+        if common_faults is None:
+            common_faults = shared_faults(register.service, register.server)
+        names = with_directory_timeout(register.directory, register.names)
         with self._changed:
-            if self._ended is not None and (
-                common_faults.keys() != self._shared.keys()
-                or monotonic() - self._ended > FRESH_SECONDS
-                or not {*names} <= {*self._states, *self._asked}
+            if self._round_ended_at is not None and (
+                common_faults.keys() != self._common_faults.keys()
+                or monotonic() - self._round_ended_at > FRESH_SECONDS
+                or not {*names} <= {*self._states, *self._probing_since}
             ):
-                self._ended, self._states, self._shared = None, {}, common_faults
-                threading.Thread(target=self._round, args=(names,), daemon=True).start()
-            last = monotonic() + self._patience * 1.5
-            while (now := monotonic()) < last and not all(
-                self._known_state(name) for name in names
-            ):
-                self._changed.wait(min(last - now, _STEP_SECONDS))
+                self._round_ended_at, self._states, self._common_faults = None, {}, common_faults
+                threading.Thread(target=self._run_round, args=(names,), daemon=True).start()
+            deadline = monotonic() + self._patience * 1.5
+            while (now := monotonic()) < deadline and not all(map(self._known_state, names)):
+                self._changed.wait(min(deadline - now, _STEP_SECONDS))
             return {name: self._known_state(name) for name in names}
 
     def _known_state(self, name: str) -> LedgerState | None:
-        if name in self._asked and monotonic() - self._asked[name] > self._patience:
-            return silent(name)
+        if name in self._probing_since and monotonic() - self._probing_since[name] > self._patience:
+            return unresponsive_state(name)
         return self._states.get(name)
 
-    def _round(self, names: list[str]) -> None:
+    def _run_round(self, names: list[str]) -> None:
         """Probe a few ledgers at a time; a slow one stops counting against that limit."""
         try:
             for name in names:
                 with self._changed:
                     self._changed.wait_for(self._has_room, _STEP_SECONDS)
-                    if name in self._asked:
+                    if name in self._probing_since:
                         continue
-                    self._asked[name] = monotonic()
-                threading.Thread(target=self._ask, args=(name,), daemon=True).start()
+                    self._probing_since[name] = monotonic()
+                threading.Thread(target=self._probe, args=(name,), daemon=True).start()
         finally:
             with self._changed:
-                self._ended = monotonic()
+                self._round_ended_at = monotonic()
 
     def _has_room(self) -> bool:
         lately = monotonic() - _STEP_SECONDS
-        return sum(since > lately for since in self._asked.values()) < _AT_ONCE
+        return sum(since > lately for since in self._probing_since.values()) < _AT_ONCE
 
-    def _ask(self, name: str) -> None:
+    def _probe(self, name: str) -> None:
         state = LedgerState(name, faults=["không đọc được tình trạng của sổ"])
         try:
             state = state_of(
-                self._register, name, common_faults=self._shared, sparing=self._sparing
+                self._register, name, common_faults=self._common_faults, sparing=self._sparing
             )
         finally:
             with self._changed:
                 self._states[name] = state
-                del self._asked[name]
+                del self._probing_since[name]
                 self._changed.notify_all()

@@ -5,7 +5,7 @@ that a cosignature cannot be mistaken for another signature. The time is stored 
 signature.
 """
 
-from ledger.proofs.merkle.reading import LARGEST, NoteError
+from ledger.proofs.merkle.strict_parsing import MAX_NUMBER, NoteError
 
 COSIGNATURE = 0x04
 """The signature type of a timestamped Ed25519 cosignature."""
@@ -16,7 +16,7 @@ _SIGNATURE_BYTES = 64
 
 def cosigned_message(text: str, timestamp: int) -> bytes:
     """Return the signed message: heading, time (POSIX seconds), and the checkpoint's text."""
-    if not 0 <= timestamp <= LARGEST:
+    if not 0 <= timestamp <= MAX_NUMBER:
         raise NoteError(f"thời điểm đồng ký không hợp lệ: {timestamp}")
     return f"cosignature/v1\ntime {timestamp}\n{text}".encode()
 
@@ -31,6 +31,6 @@ def read_blob(blob: bytes) -> tuple[int, bytes]:
     if len(blob) != _TIME_BYTES + _SIGNATURE_BYTES:
         raise NoteError(f"chữ ký đồng ký có {len(blob)} byte, phải là 72")
     timestamp = int.from_bytes(blob[:_TIME_BYTES], "big")
-    if timestamp > LARGEST:
+    if timestamp > MAX_NUMBER:
         raise NoteError(f"thời điểm đồng ký không hợp lệ: {timestamp}")
     return timestamp, blob[_TIME_BYTES:]

@@ -11,11 +11,11 @@ from hashlib import sha256
 from typing import Self
 
 from ledger.proofs.merkle.cosignature import COSIGNATURE
-from ledger.proofs.merkle.reading import (
+from ledger.proofs.merkle.strict_parsing import (
     MalformedText,
     NoteError,
     base64_of,
-    bytes_of,
+    parse_base64,
     quote_excerpt,
 )
 
@@ -26,7 +26,7 @@ ID_BYTES = 4
 """The length of a key id."""
 
 _KEY_BYTES = 32
-_NO_NAME = re.compile(r"[+\x00-\x1f\x7f\ud800-\udfff]")
+_FORBIDDEN_IN_NAME = re.compile(r"[+\x00-\x1f\x7f\ud800-\udfff]")
 _PRIVATE = "PRIVATE+KEY+"
 _ALGORITHMS = (ED25519, COSIGNATURE)
 _ML_DSA_44 = 0x06
@@ -40,7 +40,7 @@ def key_id(name: str, algorithm: int, public: bytes) -> bytes:
 
 def check_name(name: str, place: str) -> None:
     """Refuse a key name that is empty, not UTF-8, or has spaces, plus or control characters."""
-    if not name or _NO_NAME.search(name) or any(map(str.isspace, name)):
+    if not name or _FORBIDDEN_IN_NAME.search(name) or any(map(str.isspace, name)):
         raise MalformedText(place, f"tên khóa không hợp lệ: {quote_excerpt(name)}")
 
 
@@ -110,7 +110,7 @@ class SignerKey:
         return verifier_key
 
 
-def other_key(text: str, place: str = "khóa công khai") -> str | None:
+def describe_unsupported_key(text: str, place: str = "khóa công khai") -> str | None:
     """Return a description of a well-formed key whose signature type is not supported here.
 
     Return None if its type is supported or the text is not a key. Raises MalformedText for
@@ -149,7 +149,7 @@ def _split_key_line(text: str, place: str) -> tuple[str, bytes, bytes]:
     id_ascii = id_text.encode("ascii", "replace")
     if len(id_text) != 2 * ID_BYTES or id_ascii.strip(b"0123456789abcdef"):
         raise MalformedText(place, f"mã khóa phải là 8 chữ số hex thường: {quote_excerpt(id_text)}")
-    return name, bytes.fromhex(id_text), bytes_of(material, place)
+    return name, bytes.fromhex(id_text), parse_base64(material, place)
 
 
 def _key_line(name: str, id_bytes: bytes, algorithm: int, material: bytes) -> str:

@@ -14,18 +14,18 @@ from ledger.proofs.merkle.cosignature import (
     read_blob,
 )
 from ledger.proofs.merkle.keys import ID_BYTES, SignerKey, VerifierKey, check_name
-from ledger.proofs.merkle.reading import (
+from ledger.proofs.merkle.strict_parsing import (
     MalformedText,
     NoteError,
     at_line,
     base64_of,
-    bytes_of,
-    lines_of,
+    parse_base64,
+    parse_lines,
     quote_excerpt,
 )
 
-SIGNATURES = 100
-"""The most signature lines that are accepted; the format requires at least 16."""
+MAX_SIGNATURES = 100
+"""The most signature lines that are accepted; the format requires this limit to be at least 16."""
 
 Sign = Callable[[bytes], bytes]
 """Returns the Ed25519 signature (64 bytes) of a message."""
@@ -51,7 +51,7 @@ class SignatureLine:
         if not line.startswith(_DASH) or not space:
             raise MalformedText(place, f"không phải dòng chữ ký: {quote_excerpt(line)}")
         check_name(name, place)
-        data = bytes_of(base64_text, place)
+        data = parse_base64(base64_text, place)
         if len(data) <= ID_BYTES:
             raise MalformedText(place, "chữ ký quá ngắn")
         return cls(name, data[:ID_BYTES], data[ID_BYTES:])
@@ -60,7 +60,7 @@ class SignatureLine:
         """Return the line, with its newline."""
         return f"{_DASH}{self.name} {base64_of(self.key_id + self.blob)}\n"
 
-    def by(self, key: VerifierKey | SignerKey) -> bool:
+    def claims_key(self, key: VerifierKey | SignerKey) -> bool:
         """Return whether this claims to be made with that key: same name and same id."""
         return (self.name, self.key_id) == (key.name, key.key_id)
 
@@ -81,30 +81,30 @@ class Note:
         """Return the note in a file; `first` is the number of its first line.
 
         `bytes()` returns `data` again. Raises MalformedText for no blank line, no signature, over
-        `SIGNATURES`, or a malformed line.
+        `MAX_SIGNATURES`, or a malformed line.
         """
-        lines = lines_of(data, "ghi chú có chữ ký", first)
+        lines = parse_lines(data, "ghi chú có chữ ký", first)
         if "" not in lines[1:]:
             raise MalformedText(at_line(first + len(lines)), "thiếu dòng trống trước chữ ký")
         blank = len(lines) - 1 - lines[::-1].index("")
         signature_lines = lines[blank + 1 :]
         if not signature_lines:
             raise MalformedText(at_line(first + blank + 1), "không có chữ ký nào")
-        if len(signature_lines) > SIGNATURES:
-            raise MalformedText(at_line(first + blank + 1), f"quá {SIGNATURES} chữ ký")
+        if len(signature_lines) > MAX_SIGNATURES:
+            raise MalformedText(at_line(first + blank + 1), f"quá {MAX_SIGNATURES} chữ ký")
         signatures = (
             SignatureLine.parse(line, at_line(number))
             for number, line in enumerate(signature_lines, start=first + blank + 1)
         )
         return cls("".join(f"{line}\n" for line in lines[:blank]), tuple(signatures))
 
-    def written(self) -> str:
+    def full_text(self) -> str:
         """Return the note as text: the signed text, a blank line, the signatures."""
         return f"{self.text}\n{''.join(line.text() for line in self.signatures)}"
 
     def bytes(self) -> bytes:
         """Return the note as it is stored in a file."""
-        return self.written().encode()
+        return self.full_text().encode()
 
     def with_signatures(self, *new_signatures: SignatureLine) -> Self:
         """Return the note with further signatures added at the end."""
@@ -112,11 +112,11 @@ class Note:
 
 
 def sign(text: str, key: SignerKey, sign_fn: Sign, at: int | None = None) -> SignatureLine:
-    """Return the signature of a text; only a cosigning key needs the time (POSIX seconds).
+    """Sign a text. `at` (POSIX seconds) must be given for a cosigning key, and only for one.
 
-    Raises MalformedText if no note can contain this text.
+    Raises NoteError if that is violated, and MalformedText if no note can contain this text.
     """
-    lines_of(text, "văn bản cần ký")
+    parse_lines(text, "văn bản cần ký")
     if (at is None) == (key.algorithm == COSIGNATURE):
         raise NoteError(f"khóa {key.name}: chỉ chữ ký đồng ký mới mang thời điểm")
     if at is None:
@@ -125,9 +125,9 @@ def sign(text: str, key: SignerKey, sign_fn: Sign, at: int | None = None) -> Sig
     return SignatureLine(key.name, key.key_id, cosignature_blob(at, signature))
 
 
-def signed_with(text: str, line: SignatureLine, key: VerifierKey, verify: Verify) -> bool:
+def is_signed_with(text: str, line: SignatureLine, key: VerifierKey, verify: Verify) -> bool:
     """Return whether a signature line is a valid signature of this text by that key."""
-    if not line.by(key):
+    if not line.claims_key(key):
         return False
     if key.algorithm == COSIGNATURE:
         timestamp, signature = read_blob(line.blob)
@@ -152,7 +152,7 @@ def open_note(note: Note, keys: Iterable[VerifierKey], verify: Verify) -> tuple[
             continue
         if identity in valid_lines:
             raise NoteError(f"chữ ký thứ {number}: khóa {line.name} đã ký ở trên")
-        if not signed_with(note.text, line, trusted_keys[identity], verify):
+        if not is_signed_with(note.text, line, trusted_keys[identity], verify):
             raise NoteError(f"chữ ký thứ {number}: sai đối với khóa {line.name}")
         valid_lines[identity] = line
     if not valid_lines:

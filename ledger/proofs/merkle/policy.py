@@ -14,21 +14,21 @@ from typing import Self
 
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.cosignature import COSIGNATURE
-from ledger.proofs.merkle.keys import ED25519, VerifierKey, other_key
+from ledger.proofs.merkle.keys import ED25519, VerifierKey, describe_unsupported_key
 from ledger.proofs.merkle.note import Note, SignatureLine, Verify, open_note
-from ledger.proofs.merkle.reading import (
-    TEXT_BYTES,
+from ledger.proofs.merkle.strict_parsing import (
+    MAX_TEXT_BYTES,
     MalformedText,
     NoteError,
     at_line,
-    decimal_of,
+    parse_decimal,
     quote_excerpt,
 )
 
-NONE = "none"
+NO_QUORUM = "none"
 """The quorum that needs no witness."""
 
-_ODD = re.compile(r"[^\t\x20-\x7e\x80-\U0010ffff]")
+_FORBIDDEN_CHARACTER = re.compile(r"[^\t\x20-\x7e\x80-\U0010ffff]")
 _SPACE = re.compile(r"[ \t]+")
 
 
@@ -36,17 +36,17 @@ _SPACE = re.compile(r"[ \t]+")
 class Group:
     """A threshold: so many of these witnesses or groups must cosign."""
 
-    needed: int
+    threshold: int
     members: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Opened:
+class AcceptedCheckpoint:
     """A checkpoint that a policy accepts, and its cosigners."""
 
     checkpoint: Checkpoint
     log: SignatureLine
-    witnessed: Mapping[str, int]
+    cosigning_times: Mapping[str, int]
     """When each witness, by its name in the policy, cosigned it, in POSIX seconds."""
 
 
@@ -68,11 +68,11 @@ class Policy:
     @classmethod
     def parse(cls, data: bytes | str) -> Self:
         """Parse a policy file. Raises MalformedText for anything that tlog-policy forbids."""
-        attributes = vars(_Reading.of(data))
+        attributes = vars(_PolicyParser.of(data))
         return cls(**{name: attributes[name] for name in cls.__slots__})
 
     def warnings(self) -> tuple[str, ...]:
-        """Return which keys are skipped, and whether the quorum can no longer be reached."""
+        """Return a Vietnamese warning for each skipped key, and for an unreachable quorum."""
         lines = [
             f"chính sách nhân chứng, {at_line(number)}: bỏ qua khóa {key}, vì chương trình này "
             "chưa kiểm được loại chữ ký đó; bên giữ khóa được tính là vắng mặt"
@@ -88,7 +88,7 @@ class Policy:
 
     def satisfied_by(self, cosigners: Collection[str]) -> bool:
         """Return whether these witnesses (by their names in the policy) form a quorum."""
-        return self.quorum == NONE or self._is_satisfied(self.quorum, frozenset(cosigners))
+        return self.quorum == NO_QUORUM or self._is_satisfied(self.quorum, frozenset(cosigners))
 
     def _is_satisfied(self, name: str, cosigners: frozenset[str]) -> bool:
         """Return whether a witness or group is satisfied by the witnesses that have cosigned."""
@@ -96,10 +96,11 @@ class Policy:
         if group is None:
             return name in cosigners
         return (
-            sum(self._is_satisfied(member, cosigners) for member in group.members) >= group.needed
+            sum(self._is_satisfied(member, cosigners) for member in group.members)
+            >= group.threshold
         )
 
-    def open(self, note: Note, verify: Verify) -> Opened:
+    def open(self, note: Note, verify: Verify) -> AcceptedCheckpoint:
         """Return the checkpoint in a note that a listed log signed and a quorum cosigned.
 
         Raises NoteError if no listed log with that origin signed it, a known key's signature is
@@ -110,24 +111,24 @@ class Policy:
         if not logs:
             raise NoteError(f"chính sách không có nhật ký {quote_excerpt(checkpoint.origin)}")
         valid_lines = open_note(note, [*logs, *self.witnesses.values()], verify)
-        log = next((line for line in valid_lines if any(map(line.by, logs))), None)
+        log = next((line for line in valid_lines if any(map(line.claims_key, logs))), None)
         if log is None:
             raise NoteError(f"nhật ký {checkpoint.origin} không ký điểm kiểm này")
         cosigning_times = {
             name: line.cosigned_at()
             for name, key in self.witnesses.items()
             for line in valid_lines
-            if line.by(key)
+            if line.claims_key(key)
         }
         if not self.satisfied_by(cosigning_times):
             cosigners = ", ".join(map(printable, cosigning_times)) or "không ai"
             raise NoteError(
                 f"chưa đủ nhân chứng theo {printable(self.quorum)}: {cosigners} đồng ký"
             )
-        return Opened(checkpoint, log, cosigning_times)
+        return AcceptedCheckpoint(checkpoint, log, cosigning_times)
 
 
-class _Reading:
+class _PolicyParser:
     """The part of a policy that has been parsed so far, with the attributes of `Policy`."""
 
     def __init__(self) -> None:
@@ -138,27 +139,27 @@ class _Reading:
         self.urls: dict[str, str] = {}
         self.comments: tuple[tuple[int, str], ...] = ()
         self.skipped: dict[int, str] = {}
-        self._absent: set[str] = set()
+        self._skipped_witnesses: set[str] = set()
 
     @classmethod
     def of(cls, data: bytes | str) -> Self:
         """Parse all lines."""
-        if len(data) > TEXT_BYTES:
-            raise MalformedText("chính sách", f"dài quá {TEXT_BYTES} byte")
+        if len(data) > MAX_TEXT_BYTES:
+            raise MalformedText("chính sách", f"dài quá {MAX_TEXT_BYTES} byte")
         text = data if isinstance(data, str) else data.decode("utf-8", "surrogateescape")
         *lines, rest = text.split("\n")
         if rest:
             raise MalformedText(at_line(len(lines) + 1), "bị cắt: không có dấu xuống dòng ở cuối")
         reading = cls()
         for number, line in enumerate(lines, start=1):
-            if match := _ODD.search(line):
+            if match := _FORBIDDEN_CHARACTER.search(line):
                 raise MalformedText(at_line(number), f"ký tự không hợp lệ U+{ord(match[0]):04X}")
-            reading.take(line.strip(" \t"), number)
+            reading.parse_line(line.strip(" \t"), number)
         if not reading.quorum:
             raise MalformedText("chính sách", "thiếu dòng quorum")
         return reading
 
-    def take(self, line: str, number: int) -> None:
+    def parse_line(self, line: str, number: int) -> None:
         """Parse one line."""
         place = at_line(number)
         match _SPACE.split(line):
@@ -172,7 +173,7 @@ class _Reading:
             case ["witness", name, vkey, *url] if len(url) <= 1:
                 self._require_unused(name, place)
                 if self._skips(vkey, number):
-                    self._absent.add(name)
+                    self._skipped_witnesses.add(name)
                 else:
                     self._witness(name, vkey, url, place)
             case ["group", name, needed, *members] if members:
@@ -184,7 +185,7 @@ class _Reading:
 
     def _skips(self, vkey: str, number: int) -> bool:
         """Return whether a key is unsupported, and record that it is skipped."""
-        key = other_key(vkey, at_line(number))
+        key = describe_unsupported_key(vkey, at_line(number))
         if key is not None:
             self.skipped[number] = key
         return key is not None
@@ -219,7 +220,7 @@ class _Reading:
             case "any":
                 threshold = 1
             case _:
-                threshold = decimal_of(threshold_text, place, len(members))
+                threshold = parse_decimal(threshold_text, place, len(members))
         if threshold == 0:
             raise MalformedText(place, "một nhóm cần ít nhất một thành viên đồng ký")
         self.groups[name] = Group(threshold, tuple(members))
@@ -227,17 +228,17 @@ class _Reading:
     def _quorum(self, name: str, place: str) -> None:
         if self.quorum:
             raise MalformedText(place, "đã có dòng quorum ở trên")
-        if name != NONE:
+        if name != NO_QUORUM:
             self._require_defined(name, place)
         self.quorum = name
 
     def _names(self) -> set[str]:
         """Return the names of all witnesses and groups defined so far."""
-        return {*self.witnesses, *self.groups, *self._absent}
+        return {*self.witnesses, *self.groups, *self._skipped_witnesses}
 
     def _require_unused(self, name: str, place: str) -> None:
         """Refuse a name that is already defined or reserved."""
-        if name == NONE or name in self._names():
+        if name == NO_QUORUM or name in self._names():
             raise MalformedText(place, f"tên đã được dùng: {printable(name)}")
 
     def _require_defined(self, name: str, place: str) -> None:
@@ -255,5 +256,5 @@ def _key(vkey: str, algorithm: int, place: str) -> VerifierKey:
 
 
 def printable(name: str) -> str:
-    """Return a name as text that can be shown, with invalid UTF-8 replaced."""
+    """Return a name for display: invalid UTF-8 is replaced, and it is cut to 100 characters."""
     return name.encode("utf-8", "surrogateescape").decode("utf-8", "replace")[:100]

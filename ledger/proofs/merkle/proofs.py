@@ -1,14 +1,15 @@
 """Create and verify inclusion and consistency proofs (RFC 6962, sections 2.1.1 and 2.1.2).
 
-Creating one reads O(log n) tiles, each once. Verifying one needs the trees' sizes and roots from a
-trusted source, such as a signed checkpoint, because a proof alone does not determine the tree's
-size.
+The Merkle tree is stored in tiles: runs of up to `WIDTH` (256) hashes from every `HEIGHT`-th (8th)
+level. `fold` hashes such a run up to its root. Creating a proof reads O(log n) tiles, each once.
+Verifying one needs the trees' sizes and roots from a trusted source, such as a signed checkpoint,
+because a proof alone does not determine the tree's size.
 """
 
 from collections.abc import Sequence
 from functools import lru_cache
 
-from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, ProofError
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MAX_NUMBER, ProofError
 from ledger.proofs.merkle.tiles import HEIGHT, WIDTH, Tile, TileReader, checked_tile
 from ledger.proofs.merkle.tree import EMPTY_ROOT, Frontier, fold, node_hash
 
@@ -18,17 +19,17 @@ class _Nodes:
 
     def __init__(self, size: int, read_tile: TileReader) -> None:
         self._size = size
-        self._read = read_tile
-        self._known: dict[tuple[int, int], bytes] = {}
+        self._read_tile = read_tile
+        self._tiles: dict[tuple[int, int], bytes] = {}
 
     def complete(self, height: int, node_index: int) -> bytes:
-        """Return node `node_index` of those over 2^height leaves, all of which are in the tree."""
+        """Return the root of the `node_index`-th complete subtree of 2^height leaves."""
         level, height_in_tile = divmod(height, HEIGHT)
         index, first = divmod(node_index << height_in_tile, WIDTH)
-        if (level, index) not in self._known:
+        if (level, index) not in self._tiles:
             width = min(WIDTH, (self._size >> HEIGHT * level) - index * WIDTH)
-            self._known[level, index] = checked_tile(self._read, Tile(level, index, width))
-        tile = self._known[level, index]
+            self._tiles[level, index] = checked_tile(self._read_tile, Tile(level, index, width))
+        tile = self._tiles[level, index]
         below = tile[first * HASH_BYTES : (first + (1 << height_in_tile)) * HASH_BYTES]
         whole_and_lowest = level == 0 and len(tile) == WIDTH * HASH_BYTES
         return fold(below) if whole_and_lowest else _cached_fold(below)
@@ -69,7 +70,7 @@ def _split_point(leaves: int) -> int:
 
 def inclusion_proof(index: int, size: int, read_tile: TileReader) -> list[bytes]:
     """Return the audit path of leaf `index` (from 0) in the tree of `size`, from the leaf up."""
-    if not 0 <= index < size <= LARGEST:
+    if not 0 <= index < size <= MAX_NUMBER:
         raise ProofError(f"lá {index} không nằm trong cây {size} lá")
     nodes, path = _Nodes(size, read_tile), []
     begin, end = 0, size
@@ -90,7 +91,7 @@ def consistency_proof(old: int, new: int, read_tile: TileReader) -> list[bytes]:
     `read_tile` must have the tiles of both. Empty if nothing needs proof: for equal sizes, or an
     `old` of 0 (C2SP tlog-witness).
     """
-    if not 0 <= old <= new <= LARGEST:
+    if not 0 <= old <= new <= MAX_NUMBER:
         raise ProofError(f"cây không thể lớn từ {old} lên {new} lá")
     if old in {0, new}:
         return []
@@ -104,8 +105,8 @@ def consistency_proof(old: int, new: int, read_tile: TileReader) -> list[bytes]:
         else:
             path.append((begin, middle))
             begin = middle
-    if begin:
-        path.append((begin, end))  # the verifier knows the old tree's root already
+    if begin:  # otherwise this subtree is the old tree, whose root the verifier knows already
+        path.append((begin, end))
     return [nodes.root(*span) for span in reversed(path)]
 
 
@@ -116,7 +117,7 @@ def root_from_tiles(size: int, read_tile: TileReader) -> bytes:
 
 def frontier_from_tiles(size: int, read_tile: TileReader) -> Frontier:
     """Return the frontier of the tree of `size`, from the tiles at its right edge."""
-    if not 0 <= size <= LARGEST:
+    if not 0 <= size <= MAX_NUMBER:
         raise ProofError(f"kích thước cây không hợp lệ: {size}")
     return Frontier(size, _Nodes(size, read_tile).edge(0, size))
 
@@ -127,7 +128,7 @@ def root_by_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes]
     Below the height where the paths of this leaf and of the last leaf meet, each level has a
     sibling on one side; above it, only levels where the path turns right have one.
     """
-    if not 0 <= index < size <= LARGEST:
+    if not 0 <= index < size <= MAX_NUMBER:
         raise ProofError(f"lá {index} không nằm trong cây {size} lá")
     below = (index ^ (size - 1)).bit_length()
     _require_hashes((leaf,), 1)
@@ -151,7 +152,7 @@ def verify_consistency(
     old: int, new: int, proof: Sequence[bytes], old_root: bytes, new_root: bytes
 ) -> None:
     """Raise ProofError unless the tree of `new` leaves extends the tree of `old` leaves."""
-    if not 0 <= old <= new <= LARGEST:
+    if not 0 <= old <= new <= MAX_NUMBER:
         raise ProofError(f"cây không thể lớn từ {old} lên {new} lá")
     _require_hashes((old_root, new_root), 2)
     if old == new:

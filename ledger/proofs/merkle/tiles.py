@@ -9,9 +9,9 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from ledger.proofs.merkle.reading import (
+from ledger.proofs.merkle.strict_parsing import (
     HASH_BYTES,
-    LARGEST,
+    MAX_NUMBER,
     MalformedText,
     ProofError,
     quote_excerpt,
@@ -90,7 +90,7 @@ def read_path(path: str) -> Tile | Bundle:
         else Tile(int(match["level"]), index, width)
     )
     if (
-        index > LARGEST
+        index > MAX_NUMBER
         or width > WIDTH
         or (isinstance(target, Tile) and target.level > _HIGHEST_LEVEL)
     ):
@@ -116,7 +116,9 @@ def tiles_of(old_size: int, new_size: int) -> Iterator[Tile]:
 def bundles_of(old_size: int, new_size: int) -> Iterator[Bundle]:
     """Yield the bundles that are new or longer at `new_size` than at `old_size`."""
     _require_growth(old_size, new_size)
-    for index in range(old_size // WIDTH, -(-new_size // WIDTH) if new_size > old_size else 0):
+    if new_size == old_size:
+        return
+    for index in range(old_size // WIDTH, -(-new_size // WIDTH)):
         yield Bundle(index, min(WIDTH, new_size - index * WIDTH))
 
 
@@ -131,13 +133,13 @@ def new_tiles(old_size: int, leaves: bytes, read_tile: TileReader) -> Iterator[t
     level, old, new_hashes = 0, old_size, leaves
     while new_hashes:
         old_width = old % WIDTH
-        run = (
-            checked_tile(read_tile, Tile(level, old // WIDTH, old_width)) if old_width else b""
-        ) + new_hashes
+        edge = checked_tile(read_tile, Tile(level, old // WIDTH, old_width)) if old_width else b""
+        run = edge + new_hashes
         for offset in range(0, len(run), _FULL_BYTES):
             hashes = run[offset : offset + _FULL_BYTES]
             index = old // WIDTH + offset // _FULL_BYTES
             yield Tile(level, index, len(hashes) // HASH_BYTES), hashes
+        # The root of each tile that is now full becomes a new hash on the next level.
         full = len(run) - len(run) % _FULL_BYTES
         new_hashes = b"".join(
             nodes_above(run[offset : min(offset + _CHUNK_BYTES, full)], HEIGHT)
@@ -185,5 +187,5 @@ def unpack_entries(data: bytes) -> list[bytes]:
 
 def _require_growth(old_size: int, new_size: int) -> None:
     """Refuse a new size that is smaller than the old one."""
-    if not 0 <= old_size <= new_size <= LARGEST:
+    if not 0 <= old_size <= new_size <= MAX_NUMBER:
         raise ProofError(f"cây không thể lớn từ {old_size} lên {new_size} lá")

@@ -7,7 +7,7 @@ that way and three times as much as a list, and two siblings are a single slice.
 from collections.abc import Iterable
 from hashlib import sha256
 
-from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, ProofError
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MAX_NUMBER, ProofError
 
 EMPTY_ROOT = sha256(b"").digest()
 """The root of a tree without leaves (RFC 6962, section 2.1)."""
@@ -80,7 +80,7 @@ class Frontier:
     def __init__(self, size: int = 0, hashes: Iterable[bytes] = ()) -> None:
         self.size = size
         self._hashes = list(hashes)
-        if not 0 <= size <= LARGEST:
+        if not 0 <= size <= MAX_NUMBER:
             raise ProofError(f"kích thước cây không hợp lệ: {size}")
         lengths = {len(digest) for digest in self._hashes}
         if len(self._hashes) != size.bit_count() or lengths - {HASH_BYTES}:
@@ -90,7 +90,7 @@ class Frontier:
         """Add a leaf hash."""
         if len(leaf) != HASH_BYTES:
             raise ProofError(f"giá trị băm của lá có {len(leaf)} byte, phải là {HASH_BYTES}")
-        self._take(leaf, 0)
+        self._push_subtree(leaf, 0)
 
     def append_many(self, leaves: bytes) -> None:
         """Add joined leaf hashes, with whole blocks of 256 at once."""
@@ -101,16 +101,16 @@ class Frontier:
             is_aligned = self.size % (1 << _BLOCK_HEIGHT) == 0
             height = _BLOCK_HEIGHT if is_aligned and len(leaves) - offset >= _BLOCK_BYTES else 0
             length = HASH_BYTES << height
-            self._take(nodes_above(leaves[offset : offset + length], height), height)
+            self._push_subtree(nodes_above(leaves[offset : offset + length], height), height)
             offset += length
 
     def append_full(self, node: bytes, height: int) -> None:
-        """Add a complete subtree of 2^height leaves by its root; the size must allow it there."""
+        """Add a subtree of 2^height leaves by its root; `size` must be a multiple of that."""
         if self.size % (1 << height) or len(node) != HASH_BYTES:
             raise ProofError(f"sau {self.size} lá không thể là một cây đầy đủ cao {height}")
-        self._take(node, height)
+        self._push_subtree(node, height)
 
-    def _take(self, node: bytes, height: int) -> None:
+    def _push_subtree(self, node: bytes, height: int) -> None:
         """Add a complete subtree of 2^height leaves at the right edge."""
         size = self.size >> height
         while size & 1:

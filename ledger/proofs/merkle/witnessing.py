@@ -10,9 +10,15 @@ from hashlib import sha256
 from typing import Self
 
 from ledger.proofs.merkle.checkpoint import Checkpoint
-from ledger.proofs.merkle.note import SIGNATURES, Note, SignatureLine
+from ledger.proofs.merkle.note import MAX_SIGNATURES, Note, SignatureLine
 from ledger.proofs.merkle.proof_text import split_at_blank
-from ledger.proofs.merkle.reading import MalformedText, at_line, base64_of, decimal_of, lines_of
+from ledger.proofs.merkle.strict_parsing import (
+    MalformedText,
+    at_line,
+    base64_of,
+    parse_decimal,
+    parse_lines,
+)
 
 SIZE_TYPE = "text/x.tlog.size"
 """The media type of an answer that contains only the size last cosigned (409)."""
@@ -31,16 +37,16 @@ class AddCheckpoint:
     @classmethod
     def parse(cls, data: bytes | str) -> Self:
         """Parse a request body. Raises MalformedText, which a witness answers with 400."""
-        lines = lines_of(data, "yêu cầu đồng ký")
+        lines = parse_lines(data, "yêu cầu đồng ký")
         if not lines[0].startswith(_OLD):
             raise MalformedText(at_line(1), "thiếu dòng old")
-        old = decimal_of(lines[0].removeprefix(_OLD), at_line(1))
+        old = parse_decimal(lines[0].removeprefix(_OLD), at_line(1))
         return cls(old, *split_at_blank(lines, 1))
 
     def text(self) -> str:
         """Return the request as a body."""
         lines = [f"{_OLD}{self.old}", *map(base64_of, self.proof), ""]
-        return "".join(f"{line}\n" for line in lines) + self.note.written()
+        return "".join(f"{line}\n" for line in lines) + self.note.full_text()
 
     def checkpoint(self) -> Checkpoint:
         """Return the checkpoint to be cosigned, unverified."""
@@ -49,18 +55,18 @@ class AddCheckpoint:
 
 def read_signatures(data: bytes | str) -> tuple[SignatureLine, ...]:
     """Return the signature lines of an answer, at least one; they are not verified."""
-    lines = lines_of(data, "trả lời của nhân chứng")
-    if len(lines) > SIGNATURES:
-        raise MalformedText("trả lời của nhân chứng", f"quá {SIGNATURES} chữ ký")
+    lines = parse_lines(data, "trả lời của nhân chứng")
+    if len(lines) > MAX_SIGNATURES:
+        raise MalformedText("trả lời của nhân chứng", f"quá {MAX_SIGNATURES} chữ ký")
     return tuple(SignatureLine.parse(line, at_line(i)) for i, line in enumerate(lines, start=1))
 
 
 def read_size(data: bytes | str) -> int:
     """Return the last cosigned size from a conflict answer (409)."""
-    lines = lines_of(data, "kích thước đã đồng ký")
+    lines = parse_lines(data, "kích thước đã đồng ký")
     if len(lines) != 1:
         raise MalformedText(at_line(2), "thừa dòng")
-    return decimal_of(lines[0], at_line(1))
+    return parse_decimal(lines[0], at_line(1))
 
 
 def checkpoint_path(origin: str) -> str:

@@ -36,19 +36,19 @@ _VISIBILITY = 0b100111
 """The flags Invisible, Hidden, Print and NoView of an annotation (ISO 32000, 12.5.3)."""
 _MARGIN = 60
 """In points; text begins 30 mm, or 85 points, from the left edge."""
-_LARGE = 0.15
+_MAX_COVERED_SHARE = 0.15
 """The share of a page above which signatures may hide text; real ones take at most a tenth."""
 
 
 class SignatureBox(NamedTuple):
-    """A signature field on a page. `signed` is the end of the bytes that it signs; 0 if empty.
+    """A signature field on a page. `signed_end` is the end of the bytes that it signs; 0 if empty.
 
     `share` is the fraction of the page that it covers, and `digest` a hash of its
     appearance.
     """
 
     page: int
-    signed: int
+    signed_end: int
     share: float
     digest: bytes
 
@@ -119,10 +119,11 @@ class PdfRevision:
     def changed_since(
         self, revisions: Mapping[int, PdfRevision], *, unread: bool
     ) -> tuple[int, ...]:
-        """Return the pages that differ from a signed revision; `revisions` has those by their ends.
+        """Return the numbers of the pages that differ from any signed revision.
 
-        All that may be added is the picture of a further signature, as that signature signed it.
-        `unread`: some signatures could not be read, so nothing is known about their pictures.
+        `revisions` holds the signed revisions by their end offsets. The only addition allowed is a
+        later signature's picture, exactly as that signature signed it. With `unread`, some
+        signatures could not be read, and their pictures do not count as changes.
         """
         changed_pages = {
             number
@@ -136,13 +137,11 @@ class PdfRevision:
             box
             for end, revision in revisions.items()
             for box in revision.boxes
-            if box.signed == end
+            if box.signed_end == end
         }
-        new_boxes, lost_boxes = (
-            self.boxes - signed_boxes - revisions[min(revisions)].boxes,
-            signed_boxes - self.boxes,
-        )
-        new_boxes = {box for box in new_boxes if not unread or box.signed in {0, *revisions}}
+        new_boxes = self.boxes - signed_boxes - revisions[min(revisions)].boxes
+        lost_boxes = signed_boxes - self.boxes
+        new_boxes = {box for box in new_boxes if not unread or box.signed_end in {0, *revisions}}
         return tuple(sorted(changed_pages | {box.page for box in new_boxes | lost_boxes}))
 
     def has_signatures(self) -> bool:
@@ -159,7 +158,7 @@ class PdfRevision:
         shares: dict[int, float] = {}
         for box in self.boxes:
             shares[box.page] = shares.get(box.page, 0) + box.share
-        return tuple(sorted(page for page, share in shares.items() if share > _LARGE))
+        return tuple(sorted(page for page, share in shares.items() if share > _MAX_COVERED_SHARE))
 
     def first_page(self) -> tuple[str, list[str]]:
         """Return the text of page 1, and of the signatures on its upper half from left to right."""
@@ -241,9 +240,8 @@ def _tree(node: Any) -> object:  # noqa: ANN401 — any PDF object
 
 def _annotations(page: PageObject, *, signatures: bool) -> Iterator[Any]:
     entries = page.annotations
-    for annotation in (
-        entry.get_object() for entry in (entries if isinstance(entries, list) else ())
-    ):
+    for entry in entries if isinstance(entries, list) else ():
+        annotation = entry.get_object()
         if isinstance(annotation, dict):
             is_field = (
                 annotation.get("/Subtype") == "/Widget"

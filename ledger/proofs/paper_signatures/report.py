@@ -1,6 +1,7 @@
-"""Define the messages to and from the PDF worker process. A report contains no signer's name.
+"""Define the messages to and from the worker process that checks a PDF's digital signatures.
 
-Instead, a `NameSpan` points to where the name is in the file.
+The worker gets a `TrustStore`, and answers with a `PdfReport`. A report contains no signer's
+name. Instead, a `NameSpan` points to where the name is in the file. A "paper" is a document.
 """
 
 from datetime import date, datetime
@@ -37,7 +38,12 @@ class NameSpan(Struct, frozen=True):
 
 
 class SignatureReport(Struct, frozen=True, kw_only=True):
-    """One signature. `timestamped`: a trusted service confirms `signed_at`."""
+    """The result of checking one signature.
+
+    `office` is the organisation in the signer's certificate. `timestamped` means that a trusted
+    service confirms `signed_at`. `digest` names the hash algorithm, and `root` is the SHA-256 of
+    the root certificate. `missing_address` is where the `missing` issuer's certificate is offered.
+    """
 
     verdict: PaperVerdict
     signer: NameSpan | None = None
@@ -60,7 +66,7 @@ class SignatureReport(Struct, frozen=True, kw_only=True):
 
 
 class PaperHead(Struct, frozen=True):
-    """What the head of page 1 says."""
+    """A document's kind, number and date, from page 1. In «số 77/QĐ-UBND», `symbol` is QĐ-UBND."""
 
     kind: str | None = None
     number: str | None = None
@@ -70,7 +76,7 @@ class PaperHead(Struct, frozen=True):
 
     @property
     def line(self) -> str:
-        """Return how a form names the paper; empty without number and day."""
+        """The document's name for a form; empty if both its number and its date are unknown."""
         number = f" số {self.number}{self.separator}{self.symbol}" if self.number else ""
         day = f" ngày {self.day:%d/%m/%Y}" if self.day else ""
         english = [self.number and f"{self.number}{self.separator}{self.symbol}", self.day]

@@ -41,7 +41,7 @@ _ENTRY = rb"\x30(?:[\x00-\x7f]|\x81.|\x82..)%s[\x17\x18]"
 _UNUSABLE = (CRLValidationError, ValueError, TypeError, NotImplementedError, OverflowError)
 
 
-class _Listing(NamedTuple):
+class _CrlStatement(NamedTuple):
     """What one list says of a certificate. `revoked` is None if the list alone cannot tell."""
 
     der: bytes
@@ -54,14 +54,17 @@ class _Listing(NamedTuple):
     has_entry: bool
 
 
-class _Standing(NamedTuple):
+class _CertificateStatus(NamedTuple):
     """What the lists say of one certificate."""
 
     path: ValidationPath
-    listings: Sequence[_Listing]
+    listings: Sequence[_CrlStatement]
 
     def is_revoked(self, moment: datetime, *, only_if_key_unsafe: bool = False) -> bool:
-        """Return whether it was out of force; with `only_if_key_unsafe`, also compromised."""
+        """Return whether the certificate was revoked or on hold at `moment`.
+
+        `only_if_key_unsafe` ignores revocations whose stated reason is in `_KEY_IS_SAFE`.
+        """
         for listing in self.listings:
             if not (listing.revoked and listing.since <= moment):
                 continue
@@ -87,12 +90,10 @@ class _Standing(NamedTuple):
         if any(listing.revoked is not None for listing in later):
             return True
         # Lists that are each for some reasons may cover all of them together.
-        return (
-            await _is_revoked_by(self.path, [_Excerpt(o.der, self.path.last) for o in later])
-            is False
-        )
+        excerpts = [_Excerpt(listing.der, self.path.last) for listing in later]
+        return await _is_revoked_by(self.path, excerpts) is False
 
-    def _may_be_lifted(self, hold: _Listing, moment: datetime) -> bool:
+    def _may_be_lifted(self, hold: _CrlStatement, moment: datetime) -> bool:
         return hold.lapses < moment or any(
             listing.revoked is False and hold.issued < listing.issued <= moment
             for listing in self.listings
@@ -103,25 +104,27 @@ class Revocations:
     """The lists that a ledger has. Each is read once for a certificate."""
 
     def __init__(self, lists: Sequence[bytes]) -> None:
-        self._lists, self._read = lists, dict[tuple[bytes, ...], _Standing]()
+        self._lists, self._cache = lists, dict[tuple[bytes, ...], _CertificateStatus]()
 
-    async def of(self, path: ValidationPath) -> list[_Standing]:
-        """Return the standing of each certificate below the root of a valid path."""
+    async def statuses_along(self, path: ValidationPath) -> list[_CertificateStatus]:
+        """Return the revocation status of each certificate below the root of a valid path."""
         if not path.pkix_len:
             return []
-        above = await self.of(path.copy_and_drop_leaf()) if path.pkix_len > 1 else []
+        above = await self.statuses_along(path.copy_and_drop_leaf()) if path.pkix_len > 1 else []
         key = tuple(certificate.sha256 for certificate in path.iter_certs(include_root=True))
-        if key not in self._read:
+        if key not in self._cache:
             issuer_lists = (der for der in self._lists if _issuer(der) == path.last.issuer)
-            self._read[key] = _Standing(path, [await _listing(der, path) for der in issuer_lists])
-        return [*above, self._read[key]]
+            self._cache[key] = _CertificateStatus(
+                path, [await _listing(der, path) for der in issuer_lists]
+            )
+        return [*above, self._cache[key]]
 
 
 def _issuer(der: bytes) -> object:
     return crl.CertificateList.load(der).issuer
 
 
-async def _listing(der: bytes, path: ValidationPath) -> _Listing:
+async def _listing(der: bytes, path: ValidationPath) -> _CrlStatement:
     excerpt = _Excerpt(der, path.last)
     tbs = excerpt.data["tbs_cert_list"]
     is_revoked = await _is_revoked_by(path, [excerpt])
@@ -133,7 +136,7 @@ async def _listing(der: bytes, path: ValidationPath) -> _Listing:
         since = min(revoked_on, invalid.native) if invalid else revoked_on  # RFC 5280 §5.3.2
         reason = entry.crl_reason_value and entry.crl_reason_value.native
     lapses = tbs["next_update"].native or issued_at
-    return _Listing(
+    return _CrlStatement(
         der, issued_at, lapses, is_revoked, revoked_on, since, reason, excerpt.has_entry
     )
 
@@ -144,7 +147,7 @@ class _ListWithEntry(crl.CertificateList):  # type: ignore[misc]
     delta_crl_indicator_value = issuing_distribution_point_value = None
 
 
-class _Listed(Certificate):  # type: ignore[misc]
+class _CertificateForAnyList(Certificate):  # type: ignore[misc]
     """A certificate with its distribution points hidden, so that any list of its issuer applies."""
 
     crl_distribution_points_value = None
@@ -166,7 +169,7 @@ class _Excerpt:
         ]
 
 
-class _OverWholeLists(DefaultSignatureValidator):
+class _WholeListValidator(DefaultSignatureValidator):
     """Checks the signature of an excerpt against its whole list."""
 
     def __init__(self, excerpts: Sequence[_Excerpt]) -> None:
@@ -187,11 +190,11 @@ async def _is_revoked_by(path: ValidationPath, excerpts: Sequence[_Excerpt]) -> 
         crls=[excerpt.data for excerpt in excerpts],
         allow_fetching=False,
         revinfo_policy=_NEVER_STALE,
-        signature_validator=_OverWholeLists(excerpts),
+        signature_validator=_WholeListValidator(excerpts),
     )
     context.record_validation(issuers[-1], path)  # valid at signing, though it may have expired
     is_listed = any(excerpt.has_entry for excerpt in excerpts)
-    certificate = _Listed.load(path.last.dump()) if is_listed else path.last
+    certificate = _CertificateForAnyList.load(path.last.dump()) if is_listed else path.last
     try:
         await verify_crl(certificate, path, context, use_deltas=False)
     except RevokedError:

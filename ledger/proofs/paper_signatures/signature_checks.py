@@ -55,7 +55,7 @@ _MALFORMED = (ValueError, TypeError, KeyError)
 _HEX = re.compile(rb"<[0-9a-f]*>")
 _UTC = re.compile(r"Z[0']+\s*$")
 """LibreOffice ends a time with `Z'`, others with `Z00'00'`; pyHanko takes only `Z`."""
-_EVER = datetime.max.replace(tzinfo=UTC)
+_END_OF_TIME = datetime.max.replace(tzinfo=UTC)
 _LOCAL = timezone(timedelta(hours=7))
 
 
@@ -67,19 +67,21 @@ class CheckedSignature(NamedTuple):
 
 
 def check_signatures(
-    pdf: bytes, trust: TrustStore, shown: set[int], used: set[int]
+    pdf: bytes, trust: TrustStore, visible_ends: set[int], page_objects: set[int]
 ) -> list[CheckedSignature]:
-    """Return the signatures of a file that shows traces of one, in the order of signing.
+    """Check a file's signatures, except document timestamps; return them sorted by `end`.
 
-    `shown` has the end offset of the bytes that each visible signature signs. `used` has
-    the numbers of the objects from which the pages were read. Raises ValueError if one of
-    those objects was freed or given a new generation after signing.
+    `visible_ends` has the end offset of the bytes that each visible signature signs.
+    `page_objects` has the numbers of the objects from which the pages were read. Raises ValueError
+    if one of those objects was freed or given a new generation after signing.
     """
     reader = PdfFileReader(BytesIO(pdf), strict=False)
     fields = [*enumerate_sig_fields(reader, filled_status=True)]
-    checker, results = _Checker(pdf, trust), []
+    checker = _Checker(pdf, trust)
+    results = []
+    # A /ByteRange is pairs of offset and length, so its last two numbers add up to its end.
     ends = {sum([*value.get_object().get("/ByteRange", ())][-2:]) for _, value, _ in fields}
-    if not fields or shown - ends:  # a signature was dropped from the form
+    if not fields or visible_ends - ends:  # a signature was dropped from the form
         results.append(CheckedSignature(SignatureReport(verdict="BROKEN")))
     for name, value, field in fields:
         kind = value.get_object().get("/SubFilter")
@@ -95,9 +97,8 @@ def check_signatures(
                 if not _is_in_place(pdf, [*value.get_object().get("/ByteRange", ())]):
                     result = CheckedSignature(SignatureReport(verdict="BROKEN"))
         results.append(result)
-    if used & _withdrawn_objects(
-        reader, min({signature_result.end for signature_result in results} - {0}, default=len(pdf))
-    ):
+    first_signed_end = min({entry.end for entry in results} - {0}, default=len(pdf))
+    if page_objects & _withdrawn_objects(reader, first_signed_end):
         raise ValueError("a viewer may not show an object that pypdf still reads")
     return sorted(results, key=lambda signature_result: signature_result.end)
 
@@ -122,12 +123,14 @@ class _Checker:
 
     def __init__(self, pdf: bytes, trust: TrustStore) -> None:
         self._digits, self._trust = pdf.lower(), trust
-        self._known = {cert.sha256: cert for cert in map(Certificate.load, trust.certificates)}
+        self._certificates = {
+            cert.sha256: cert for cert in map(Certificate.load, trust.certificates)
+        }
         self._revocations = Revocations(trust.revocation_lists)
 
     async def report(self, signature: EmbeddedPdfSignature) -> SignatureReport:
         """Return the report on one signature, judged at the time of signing."""
-        self._learn(signature.signed_data)
+        self._collect_certificates(signature.signed_data)
         stamped_at = None
         with suppress(*_MALFORMED):
             stamped_at = await self._stamped_at(signature)
@@ -149,6 +152,7 @@ class _Checker:
             digest=status.md_algorithm,
         )
         _, before, after, *_ = signature.byte_range
+        # The unsigned gap must hold nothing but the signature itself, as <hex digits>.
         only_itself_left_out = after - before == 2 * len(signature.pkcs7_content) + len("<>")
         clear = only_itself_left_out and status.coverage is not SignatureCoverageLevel.UNCLEAR
         if not (
@@ -164,12 +168,12 @@ class _Checker:
             return replace(report, verdict="EXPIRED")
         if not (path and status.trusted):
             return self._unknown_issuer_report(report, signer, has_chain=bool(chain))
-        standings = await self._revocations.of(path)
+        standings = await self._revocations.statuses_along(path)
         was_revoked = any(standing.is_revoked(moment) for standing in standings)
         is_covered = {await standing.is_covered(moment) for standing in standings} == {True}
         # Whoever has a revoked key can claim any earlier time.
         is_revoked_later = not stamped_at and any(
-            standing.is_revoked(_EVER) for standing in standings
+            standing.is_revoked(_END_OF_TIME) for standing in standings
         )
         return replace(
             report,
@@ -183,39 +187,41 @@ class _Checker:
             revocation_checked=was_revoked or (is_covered and not is_revoked_later),
         )
 
-    def _learn(self, signed_data: Any) -> None:  # noqa: ANN401 — asn1crypto has no types
+    def _collect_certificates(self, signed_data: Any) -> None:  # noqa: ANN401 — asn1crypto has no types
         """Note the certificates in a signature, and take out those that pyHanko would trip on."""
         certificates = signed_data["certificates"]
         for index, choice in reversed([*enumerate(certificates)]):
             if choice.name == "certificate" and fault_of(choice.chosen):
                 del certificates[index]
             elif choice.name == "certificate":
-                self._known.setdefault(choice.chosen.sha256, choice.chosen)
+                self._certificates.setdefault(choice.chosen.sha256, choice.chosen)
 
     def _context(self, moment: datetime) -> ValidationContext:
         return ValidationContext(
             trust_roots=[
-                cert for digest, cert in self._known.items() if digest.hex() in self._trust.roots
+                cert
+                for digest, cert in self._certificates.items()
+                if digest.hex() in self._trust.roots
             ],
-            other_certs=self._known.values(),
+            other_certs=self._certificates.values(),
             moment=moment,
             allow_fetching=False,
             weak_hash_algos={"md2", "md5"},
-            signature_validator=_AsTokensSign(),
+            signature_validator=_LenientRsaValidator(),
         )
 
     async def _stamped_at(self, signature: EmbeddedPdfSignature) -> datetime | None:
         """Return the time that a trusted service has stamped on a signature."""
         imprint = generic_cms.message_imprint_checker(signature.signer_info)
         for token in generic_cms.extract_tst_data_iter(signature.signer_info, signed=False):
-            self._learn(token)
+            self._collect_certificates(token)
             moment: datetime = token["encap_content_info"]["content"].parsed["gen_time"].native
             status = TimestampSignatureStatus(
                 **await generic_cms.validate_tst_signed_data(token, self._context(moment), imprint)
             )
             if status.intact and status.trusted and status.validation_path:
                 # Whoever has a service's lost key can stamp any earlier time.
-                standings = await self._revocations.of(status.validation_path)
+                standings = await self._revocations.statuses_along(status.validation_path)
                 now = datetime.now(UTC)
                 if not any(
                     standing.is_revoked(moment) or standing.is_revoked(now, only_if_key_unsafe=True)
@@ -228,7 +234,7 @@ class _Checker:
         self, report: SignatureReport, last: Certificate, *, has_chain: bool
     ) -> SignatureReport:
         """Return the report with the issuer at which the known certificates end."""
-        by_subject = {cert.subject.hashable: cert for cert in self._known.values()}
+        by_subject = {cert.subject.hashable: cert for cert in self._certificates.values()}
         while issuer := by_subject.pop(last.issuer.hashable, None):
             last = issuer
         if has_chain or last.sha256.hex() in self._trust.roots:
@@ -246,7 +252,7 @@ class _Checker:
         )
 
     def _span(self, name: Name, part: str = "common_name") -> NameSpan | None:
-        """Return where the file has a part of a name."""
+        """Return the offsets in the PDF of the hex digits of a part of a certificate's name."""
         for value in (a["value"] for rdn in name.chosen for a in rdn if a["type"].native == part):
             digits = value.chosen.contents.hex().encode()
             if (start := self._digits.find(digits)) >= 0:
@@ -269,7 +275,7 @@ def _claimed_at(signature: EmbeddedPdfSignature) -> datetime | None:
     return moment and moment.replace(tzinfo=moment.tzinfo or _LOCAL)
 
 
-class _AsTokensSign(DefaultSignatureValidator):
+class _LenientRsaValidator(DefaultSignatureValidator):
     """Also accepts RSA signatures with stray parameters, or whose `DigestInfo` omits the NULL."""
 
     def validate_signature(
@@ -280,7 +286,7 @@ class _AsTokensSign(DefaultSignatureValidator):
         signature_algorithm: algos.SignedDigestAlgorithm,
         context: SignatureValidationContext = DEFAULT_VALIDATION_CONTEXT,
     ) -> None:
-        """Raise InvalidSignature unless it has exactly one of the two encodings."""
+        """Raise InvalidSignature unless it is valid in the standard or the NULL-less form."""
         if signature_algorithm["algorithm"].native == "rsassa_pkcs1v15":
             signature_algorithm = algos.SignedDigestAlgorithm({"algorithm": "rsassa_pkcs1v15"})
         with suppress(InvalidSignature):

@@ -27,7 +27,7 @@ NAMED_ROOTS = {
 }
 """The names of the built-in trusted roots, by the SHA-256 of their DER."""
 ENDINGS = (".crt", ".cer", ".pem", ".der", ".p7b", ".crl")
-_MISTAKEN = (".p7c", ".p7m", ".pfx", ".p12", ".key")
+_UNSUITABLE_ENDINGS = (".p7c", ".p7m", ".pfx", ".p12", ".key")
 """Extensions of unsuitable files; a folder's are read too, so they are not silently ignored."""
 _PEM = re.compile(rb"-----BEGIN (?:CERTIFICATE|X509 CRL|PKCS7|CMS)-----([^-]+)")
 _MALFORMED = (
@@ -76,7 +76,7 @@ def fault_of(item: Certificate | crl.CertificateList) -> str | None:
 
 
 def trust_store(items: Iterable[TrustItem]) -> TrustStore:
-    """Return what a reader is to trust."""
+    """Build the PDF reader's trust store from the built-in roots and the usable items."""
     items = [item for item in items if not item.fault]
     return TrustStore(
         frozenset({*NAMED_ROOTS, *(item.fingerprint for item in items if item.confirmed)}),
@@ -85,7 +85,7 @@ def trust_store(items: Iterable[TrustItem]) -> TrustStore:
     )
 
 
-def items_in(name: str, file: bytes) -> list[TrustItem]:
+def trust_items_in(name: str, file: bytes) -> list[TrustItem]:
     """Return the authorities' certificates and lists in a file of DER, PEM or PKCS #7.
 
     Signers' own certificates are left out, since they name persons. An item with a `fault` is
@@ -99,16 +99,12 @@ def items_in(name: str, file: bytes) -> list[TrustItem]:
             cause: str | None = _PRIVATE
         elif not all(item.fault for item in items):
             return items
+        elif items:
+            cause = items[0].fault
         else:
-            cause = (
-                items[0].fault
-                if items
-                else phrase("là chứng thư của người ký")
-                if parts
-                else _EMPTY
-            )
+            cause = phrase("là chứng thư của người ký") if parts else _EMPTY
     except _MALFORMED:
-        cause = _mistaken_for(file)
+        cause = _why_unreadable(file)
     raise Refused(
         phrase(
             "«{name}» {cause}; sổ nhận chứng thư và danh sách thu hồi của nơi cấp, trong tệp "
@@ -150,8 +146,8 @@ def _item(der: bytes) -> TrustItem | None:
     return None
 
 
-def _mistaken_for(file: bytes) -> str:
-    """Return in Vietnamese what a file is that has no certificate to read."""
+def _why_unreadable(file: bytes) -> str:
+    """Say in Vietnamese why a file did not parse: a private key, encrypted, invalid or empty."""
     if b"PRIVATE KEY-----" in file:
         return _PRIVATE
     for secret in pkcs12.Pfx, keys.PrivateKeyInfo, keys.EncryptedPrivateKeyInfo, keys.RSAPrivateKey:
@@ -166,9 +162,9 @@ def _mistaken_for(file: bytes) -> str:
 
 
 def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
-    """Return what a folder holds, and in Vietnamese what could not be read.
+    """Return a folder's trust items, and Vietnamese messages on what could not be read.
 
-    A root is confirmed by a file that is named after its fingerprint.
+    A root counts as confirmed if the file that holds it is named after the root's fingerprint.
     """
     items: list[TrustItem] = []
     faults = []
@@ -176,11 +172,11 @@ def items_of_folder(folder: Path | None) -> tuple[list[TrustItem], list[str]]:
         paths = sorted(folder.iterdir()) if folder else []
     except OSError:
         return [], [phrase("không mở được thư mục chứng thư {folder}", folder=folder)]
-    for path in (path for path in paths if path.suffix.lower() in ENDINGS + _MISTAKEN):
+    for path in (path for path in paths if path.suffix.lower() in ENDINGS + _UNSUITABLE_ENDINGS):
         try:
             items += (
                 item._replace(confirmed=item.kind == "ROOT" and item.has_fingerprint(path.stem))
-                for item in items_in(path.name, path.read_bytes())
+                for item in trust_items_in(path.name, path.read_bytes())
             )
         except Refused as refused:
             faults.append(refused.says)

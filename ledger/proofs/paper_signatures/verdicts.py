@@ -1,4 +1,10 @@
-"""Turn a `PdfReport` into a verdict and notes for officials (kết quả kiểm tra chữ ký số)."""
+"""Explain the check of a PDF's digital signatures to officials (kết quả kiểm tra chữ ký số).
+
+A `PdfReport` has the raw findings; here they become a verdict and notes. It gives the signers'
+names as byte ranges of the file, which are decoded here. `NAMED_ROOTS` are the built-in trusted
+root certificates; any other root was confirmed by the administrator. `phrase` builds Vietnamese
+text that carries its English translation.
+"""
 
 from collections.abc import Iterator
 from datetime import date
@@ -46,6 +52,8 @@ _CITIZEN_NUMBER = re.compile(
 _NAME_LETTERS = 200
 
 
+# Revocation counts as checked if each issuer has a revocation list made after the signing.
+# `verified`: the chain ends at a trusted root. `digest` names the hash algorithm, such as "sha1".
 class PaperSignature(Value):
     """One signature. Its names are only what it claims, unless `verified`.
 
@@ -105,17 +113,15 @@ class FileSignatures(Value):
         """Who signed on which day, each once; nobody unless all are verified."""
         if not all(signature.verified for signature in self.signatures):
             return ""
-        descriptions = (
-            f"{signature.signer or signature.who} ký"
-            + (
-                f" ngày {viet_day(signature.signed_at.astimezone(VIETNAM))}"
-                if signature.signed_at
-                else ""
-            )
-            + (" (ngày tự ghi)" if signature.signed_at and not signature.timestamped else "")
-            for signature in self.signatures
-        )
-        return "; ".join(dict.fromkeys(descriptions))
+        return "; ".join(dict.fromkeys(map(_signer_and_day, self.signatures)))
+
+
+def _signer_and_day(signature: PaperSignature) -> str:
+    text = f"{signature.signer or signature.who} ký"
+    if not signature.signed_at:
+        return text
+    text += f" ngày {viet_day(signature.signed_at.astimezone(VIETNAM))}"
+    return text if signature.timestamped else f"{text} (ngày tự ghi)"
 
 
 def verdict_on(file: bytes, report: PdfReport) -> FileSignatures:
@@ -153,18 +159,25 @@ def verdict_on(file: bytes, report: PdfReport) -> FileSignatures:
 
 def verdict_lines(file: bytes, report: PdfReport) -> list[str]:
     """Return the verdict in words, followed by its notes. Each carries its English."""
-    pdf, signatures = from_header(file), report.signatures
+    pdf = from_header(file)
     parts = [phrase(PAPER_VERDICTS[report.verdict])]
     if report.verdict == "VALID":
-        if own_roots := sorted({_root(pdf, s) for s in signatures if s.root not in NAMED_ROOTS}):
-            parts.append(phrase(" theo {roots}", roots=own_roots))
-        if any(signature.revoked for signature in signatures):
-            parts.append(phrase(", nhưng chứng thư nay đã bị thu hồi"))
-        elif not (signatures and all(signature.revocation_checked for signature in signatures)):
-            parts.append(phrase(", chưa kiểm tra thu hồi"))
-        if report.covered_pages:
-            parts.append(phrase("; hình chữ ký có thể che nội dung"))
+        parts += _caveats_of_valid_file(pdf, report)
     return [join_messages("", parts), *dict.fromkeys(_notes(pdf, report))]
+
+
+def _caveats_of_valid_file(pdf: bytes, report: PdfReport) -> Iterator[str]:
+    """Yield clauses on roots that are not built in, on revocation, and on hidden content."""
+    signatures = report.signatures
+    under_added_roots = (signature for signature in signatures if signature.root not in NAMED_ROOTS)
+    if added_roots := sorted({_root(pdf, signature) for signature in under_added_roots}):
+        yield phrase(" theo {roots}", roots=added_roots)  # "according to …"
+    if any(signature.revoked for signature in signatures):
+        yield phrase(", nhưng chứng thư nay đã bị thu hồi")  # "but it is now revoked"
+    elif not (signatures and all(signature.revocation_checked for signature in signatures)):
+        yield phrase(", chưa kiểm tra thu hồi")  # "revocation not checked"
+    if report.covered_pages:  # a signature's picture may hide content on these pages
+        yield phrase("; hình chữ ký có thể che nội dung")
 
 
 def _notes(pdf: bytes, report: PdfReport) -> Iterator[str]:
@@ -183,15 +196,36 @@ def _notes(pdf: bytes, report: PdfReport) -> Iterator[str]:
 
 def _notes_on(pdf: bytes, signature: SignatureReport) -> Iterator[str]:
     if signature.verdict == "EXPIRED":
-        state = (
-            phrase("đã bị thu hồi")
-            if signature.revoked
-            else phrase("đã hết hạn hoặc chưa có hiệu lực")
+        yield _why_invalid_when_signed(signature)
+    yield from _notes_on_trust_chain(pdf, signature)
+    if signature.verdict == "VALID" and signature.revoked:  # it may have been signed after that
+        yield phrase(
+            "Chứng thư nay đã bị thu hồi; không xác minh được chữ ký có trước lúc thu hồi."
         )
-        if signature.revoked_in_retrospect:
-            state = phrase("đã lộ khóa hoặc mất hiệu lực, theo danh sách thu hồi lập sau đó")
-        yield phrase("Khi ký, chứng thư của người ký hoặc của nơi cấp {state}.", state=state)
-    if missing := _name(pdf, signature.missing):
+    elif signature.root and not signature.revocation_checked:  # says which lists are needed
+        yield phrase(
+            "Để kiểm tra thu hồi, sổ cần danh sách của nơi cấp và của gốc, lập sau lúc ký."
+        )
+    if signature.verdict in {"VALID", "EXPIRED"} and not signature.timestamped:
+        # Says that the signer stated the time, without a trusted timestamp.
+        yield phrase("Có chữ ký không kèm dấu thời gian đáng tin: lúc ký là do người ký tự ghi.")
+    if signature.digest == "sha1":  # "an old algorithm that many agencies still use"
+        yield phrase("Có chữ ký dùng SHA-1, một thuật toán cũ mà nhiều cơ quan còn dùng.")
+
+
+def _why_invalid_when_signed(signature: SignatureReport) -> str:
+    if signature.revoked_in_retrospect:  # "compromised or invalid, according to a later list"
+        state = phrase("đã lộ khóa hoặc mất hiệu lực, theo danh sách thu hồi lập sau đó")
+    elif signature.revoked:
+        state = phrase("đã bị thu hồi")
+    else:  # "expired or not yet valid"
+        state = phrase("đã hết hạn hoặc chưa có hiệu lực")
+    return phrase("Khi ký, chứng thư của người ký hoặc của nơi cấp {state}.", state=state)
+
+
+def _notes_on_trust_chain(pdf: bytes, signature: SignatureReport) -> Iterator[str]:
+    """Say if the chain lacks a certificate, has no trusted root, or has a root not built in."""
+    if missing := _name(pdf, signature.missing):  # the administrator must add or confirm it
         address_note = (
             phrase(" Địa chỉ ghi trong tệp: {address}", address=_plain(signature.missing_address))
             if signature.missing_address
@@ -208,24 +242,12 @@ def _notes_on(pdf: bytes, signature: SignatureReport) -> Iterator[str]:
         )
     if signature.root and signature.root not in NAMED_ROOTS:
         yield phrase("Chứng thư gốc {root} do người quản trị xác nhận.", root=_root(pdf, signature))
-    if signature.verdict == "VALID" and signature.revoked:
-        yield phrase(
-            "Chứng thư nay đã bị thu hồi; không xác minh được chữ ký có trước lúc thu hồi."
-        )
-    elif signature.root and not signature.revocation_checked:
-        yield phrase(
-            "Để kiểm tra thu hồi, sổ cần danh sách của nơi cấp và của gốc, lập sau lúc ký."
-        )
-    if signature.verdict in {"VALID", "EXPIRED"} and not signature.timestamped:
-        yield phrase("Có chữ ký không kèm dấu thời gian đáng tin: lúc ký là do người ký tự ghi.")
-    if signature.digest == "sha1":
-        yield phrase("Có chữ ký dùng SHA-1, một thuật toán cũ mà nhiều cơ quan còn dùng.")
 
 
 def _root(pdf: bytes, signature: SignatureReport) -> str:
-    name = _CITIZEN_NUMBER.sub("", _plain(signature.root_name or "")) or _name(
-        pdf, signature.issuer
-    )
+    """Return the root certificate's name in quotes; failing that the issuer's, or "unnamed"."""
+    root_name = _CITIZEN_NUMBER.sub("", _plain(signature.root_name or ""))
+    name = root_name or _name(pdf, signature.issuer)
     return f"«{name}»" if name else phrase("«chứng thư gốc không tên»")
 
 

@@ -22,7 +22,12 @@ from functools import cached_property, lru_cache
 from hashlib import sha256
 from typing import Self
 
-from ledger.proofs.merkle.reading import HASH_BYTES, MalformedText, bytes_of, decimal_of
+from ledger.proofs.merkle.strict_parsing import (
+    HASH_BYTES,
+    MalformedText,
+    parse_base64,
+    parse_decimal,
+)
 from ledger.proofs.merkle.tree import leaf_hash
 
 ENTRY_BYTES = 65_535
@@ -31,13 +36,14 @@ ENTRY_BYTES = 65_535
 SIGNATURE_BYTES = 64
 """The length of an Ed25519 signature."""
 
-FOLLOWS = "/tiep."
+SUCCESSOR_SEPARATOR = "/tiep."
 """In the name of a successor log, separates the former log's name from where it continues."""
 
 _CONTEXT = "thidua/event/v1\n"
 _VERSION_MAX = 2**53 - 1  # the largest whole number that all JSON parsers read exactly
 _Bytes = bytes  # within the class, `bytes` is the entry's method
 
+# Only `ov` and `p` vary in length, so fast paths slice fields at fixed offsets from either end.
 _END = len(',"v":1}')
 _BASE64_HASH = 4 * ((HASH_BYTES + 2) // 3)
 _BASE64_SIGNATURE = 4 * ((SIGNATURE_BYTES + 2) // 3)
@@ -62,9 +68,10 @@ _PARTS = (
     ("sig", rb',"sig":"([A-Za-z0-9+/]{86}==)"'),
     ("v", rb',"v":1\}'),
 )
-_WHOLE = re.compile(b"".join(pattern for _, pattern in _PARTS))
+_ENTRY_PATTERN = re.compile(b"".join(pattern for _, pattern in _PARTS))
 
 
+# For HMAC: the block size of SHA-256, and tables that XOR each byte with the inner or outer pad.
 _BLOCK = 64
 _INNER, _OUTER = (bytes(byte ^ pad for byte in range(256)) for pad in (0x36, 0x5C))
 
@@ -93,13 +100,13 @@ def commitment_to(salt: bytes, body: bytes) -> bytes:
     return sha256(key.translate(_OUTER) + inner).digest()
 
 
-def ledger_of(log: str) -> str:
+def ledger_name_of(log: str) -> str:
     """Return the name of the ledger for which the entries of a log are signed.
 
-    >>> ledger_of("thidua.example.vn/ha-dong/tiep.120.0f1e2d3c0f1e2d3c")
+    >>> ledger_name_of("thidua.example.vn/ha-dong/tiep.120.0f1e2d3c0f1e2d3c")
     'thidua.example.vn/ha-dong'
     """
-    return log.partition(FOLLOWS)[0]
+    return log.partition(SUCCESSOR_SEPARATOR)[0]
 
 
 def message_over(unsigned_bytes: bytes, origin: str) -> bytes:
@@ -157,10 +164,10 @@ def _beginning(
 
 
 Signature = tuple[bytes, bytes, bytes]
-"""The id of the key that claims to have signed an entry, the signed message, the signature."""
+"""The id of the key that claims to have signed an entry, the unsigned entry, and the signature."""
 
 
-def signature_if_made(
+def signature_if_matching(
     data: bytes,
     recorded_at: datetime,
     commitment: bytes,
@@ -194,14 +201,14 @@ def commits_to(data: bytes, salt: bytes, state: bytes) -> bool:
 
 
 def place_in_stream(data: bytes) -> tuple[bytes, int]:
-    """Return an entry's `oid` and `ov` without parsing the rest; empty and 0 if it is malformed."""
+    """Return an entry's `oid` and `ov`, or (b"", 0) if unreadable; the rest is not checked."""
     try:
         return a2b_hex(data[_OID]), int(data[_VERSION_AT:].partition(b",")[0])
     except ValueError:
         return b"", 0
 
 
-def leaf_linked(data: bytes) -> bytes:
+def linked_leaf_of(data: bytes) -> bytes:
     """Return the bytes at the place where an entry names the stream's previous leaf.
 
     If the entry does not have the expected form, they are other bytes, or none.
@@ -232,26 +239,26 @@ class Entry:
         """
         if len(data) > ENTRY_BYTES:
             raise MalformedText(place, f"dài quá {ENTRY_BYTES} byte")
-        match = _WHOLE.fullmatch(data)
+        match = _ENTRY_PATTERN.fullmatch(data)
         if match is None:
             raise _malformed_error(data, place)
         recorded_at, commitment, key_id, oid, ov, previous_leaf, sig = (
             part.decode() for part in match.groups(b"")
         )
-        version = decimal_of(ov, f"{place}, ov", _VERSION_MAX)
+        version = parse_decimal(ov, f"{place}, ov", _VERSION_MAX)
         if (version == 1) == bool(previous_leaf):
             raise MalformedText(f"{place}, p", "chỉ mục đầu của một chuỗi không nối về mục trước")
         return cls(
             _instant_of(recorded_at, f"{place}, at"),
-            bytes_of(commitment, f"{place}, c", HASH_BYTES),
+            parse_base64(commitment, f"{place}, c", HASH_BYTES),
             key_id,
             _Bytes.fromhex(oid),
             version,
-            bytes_of(previous_leaf, f"{place}, p", HASH_BYTES) if previous_leaf else None,
-            bytes_of(sig, f"{place}, sig", SIGNATURE_BYTES),
+            parse_base64(previous_leaf, f"{place}, p", HASH_BYTES) if previous_leaf else None,
+            parse_base64(sig, f"{place}, sig", SIGNATURE_BYTES),
         )
 
-    def signed(self, origin: str, sign: Callable[[_Bytes], _Bytes]) -> Self:
+    def signed_copy(self, origin: str, sign: Callable[[_Bytes], _Bytes]) -> Self:
         """Return this entry with the application's signature for that log."""
         return replace(self, sig=sign(self.message(origin)))
 
@@ -290,7 +297,7 @@ def _instant_of(text: str, place: str) -> datetime:
 
 
 def _malformed_error(data: bytes, place: str) -> MalformedText:
-    """Return the first part, and the byte from 0, that does not match the grammar."""
+    """Build the error that names the first part and byte offset that break the grammar."""
     offset = 0
     for name, pattern in _PARTS:
         match = re.compile(pattern).match(data, offset)

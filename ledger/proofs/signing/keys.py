@@ -2,8 +2,8 @@
 
 Each key is one line of text (a C2SP note signer key), in a file that only its owner can read (0600)
 or in an environment variable, never in the database. The name of the log's key is the log's origin.
-A lost key is never replaced automatically: only `make` creates keys, and its caller must know that
-no entry was signed yet.
+A lost key is never replaced automatically. `make` creates missing keys, and its caller must know
+that no entry was signed yet; `prepare` creates the successor of the application's key.
 """
 
 import contextlib
@@ -22,15 +22,15 @@ from nacl.bindings import crypto_sign, crypto_sign_BYTES, crypto_sign_seed_keypa
 
 from ledger.kernel import durable
 from ledger.kernel.bilingual import both
-from ledger.kernel.system_errors import account_name, is_there, why
+from ledger.kernel.system_errors import account_name, os_error_reason, path_exists
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import ED25519, SignerKey, VerifierKey, check_name
-from ledger.proofs.merkle.reading import MalformedText, NoteError
+from ledger.proofs.merkle.strict_parsing import MalformedText, NoteError
 
 APP, LOG, WITNESS = "app", "log", "witness"
 """The three keys: of the application (signs entries), of the log (signs checkpoints), and of the
 local witness (cosigns them)."""
-NEXT = "app-moi"
+NEXT_KEY_STEM = "app-moi"
 """The file name of the prepared key that will replace the application's key."""
 
 _ALGORITHM = {APP: ED25519, LOG: ED25519, WITNESS: COSIGNATURE}
@@ -94,7 +94,7 @@ class SigningKey:
         """Return the name that is written with its signatures."""
         return self.signer.name
 
-    def named(self, name: str) -> "SigningKey":
+    def derived_for(self, name: str) -> "SigningKey":
         """Return the key that the owner of this one uses under another name.
 
         It is derived from this key's seed and the name. So there is no further secret to store, and
@@ -144,12 +144,13 @@ class AppKey(SigningKey):
 class Keyring:
     """Finds, creates and rotates a ledger's keys, in a directory or in environment variables.
 
-    `given` has the keys from the environment as text, by `APP`, `LOG`, `WITNESS`. `origin`
-    is the configured name of the log, if any.
+    `from_environment` has the keys from the environment as text, by role: `APP`, `LOG`, `WITNESS`.
+    `origin` is the configured name of the log, if any. In `folder`, `<role>.key` is a secret key,
+    `<role>.vkey` its public half, and `app-<key id>.*` an archived application key.
     """
 
     folder: Path
-    given: Mapping[str, str] = field(default_factory=dict, repr=False)
+    from_environment: Mapping[str, str] = field(default_factory=dict, repr=False)
     origin: str | None = None
 
     def app(self) -> AppKey:
@@ -168,7 +169,7 @@ class Keyring:
         """Return the local witness's key, which may have any name. Raises like `app`."""
         return self._key(WITNESS, SigningKey)
 
-    def known_apps(self) -> tuple[VerifierKey, ...]:
+    def known_app_keys(self) -> tuple[VerifierKey, ...]:
         """Return the application's public keys with which entries may be signed.
 
         These are the current key, if it is available, and every `app*.vkey` in the directory:
@@ -185,20 +186,20 @@ class Keyring:
         texts = {_text(file) for file in sorted(self.folder.glob(pattern))}
         return tuple(VerifierKey.parse(text, "khóa công khai của ứng dụng") for text in texts)
 
-    def waiting(self) -> tuple[AppKey, ...]:
+    def prepared_keys(self) -> tuple[AppKey, ...]:
         """Return the key prepared to replace the application's key, if there is one."""
-        file = self.folder / f"{NEXT}.key"
+        file = self.folder / f"{NEXT_KEY_STEM}.key"
         return (AppKey.parse(_text(file), str(file)),) if _key_file_exists(file) else ()
 
-    def former(self) -> tuple[AppKey, ...]:
+    def former_keys(self) -> tuple[AppKey, ...]:
         """Return the application's former keys, if their files are still here."""
-        files = [f for f in sorted(self.folder.glob(f"{APP}-*.key")) if f.stem != NEXT]
+        files = [f for f in sorted(self.folder.glob(f"{APP}-*.key")) if f.stem != NEXT_KEY_STEM]
         return tuple(AppKey.parse(_text(f), str(f)) for f in files)
 
     def readable_apps(self) -> list[AppKey]:
         """Return those of the application's current, prepared and former keys that can be read."""
         keys: list[AppKey] = []
-        for read_keys in (lambda: (self.app(),), self.waiting, self.former):
+        for read_keys in (lambda: (self.app(),), self.prepared_keys, self.former_keys):
             with contextlib.suppress(KeyUnusable, MalformedText, NoteError, OSError):
                 keys += read_keys()
         return keys
@@ -206,57 +207,58 @@ class Keyring:
     def prepare(self) -> AppKey:
         """Return the key that will replace the application's key; create it if there is none.
 
-        If a prepared key has become the current one through a variable, it is first stored under
-        its id.
+        If the prepared key is already in use through the environment variable, archive it under its
+        id and prepare another.
         """
-        waiting = self.waiting()
-        if waiting and APP in self.given and self.app().k == waiting[0].k:
-            archive_file = self.folder / f"{APP}-{waiting[0].k}.key"
-            (self.folder / f"{NEXT}.key").replace(archive_file)
-            waiting = ()
-        if not waiting:
-            vkeys = [key.name for key in self.known_apps()]
-            if not vkeys and self.origin is None:
-                self.app()  # raises, and says what is missing
-            name = vkeys[0] if vkeys else f"{self.origin}{_SUFFIX[APP]}"
-            self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-            durable.write_first(
-                self.folder / f"{NEXT}.key",
-                f"{SigningKey.new(name).text()}\n".encode(),
-                mode=_SECRET,
-            )
-        (key,) = self.waiting()
+        prepared_key = next(iter(self.prepared_keys()), None)
+        if prepared_key is None:
+            self._create_prepared_key()
+        elif APP in self.from_environment and self.app().k == prepared_key.k:  # `k` is the key id
+            archive_file = self.folder / f"{APP}-{prepared_key.k}.key"
+            (self.folder / f"{NEXT_KEY_STEM}.key").replace(archive_file)
+            self._create_prepared_key()
+        (key,) = self.prepared_keys()  # read it back: another process may have written it first
         return key
 
-    def take_over(self) -> None:
+    def _create_prepared_key(self) -> None:
+        """Write a new key, named like the known application keys or else after the origin."""
+        known_names = [key.name for key in self.known_app_keys()]
+        if not known_names and self.origin is None:
+            self.app()  # raises, and says what is missing
+        name = known_names[0] if known_names else f"{self.origin}{_SUFFIX[APP]}"
+        self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+        key_line = f"{SigningKey.new(name).text()}\n".encode()
+        durable.write_first(self.folder / f"{NEXT_KEY_STEM}.key", key_line, mode=_SECRET)
+
+    def promote_prepared(self) -> None:
         """Replace the application's key by the prepared one, and keep the old one under its id.
 
         Each step can be repeated after a crash. If a variable holds the key, it cannot be replaced
         here; then the prepared key signs as soon as the ledger accepts it.
         """
-        (new,) = self.waiting()
-        if APP in self.given:
+        (new,) = self.prepared_keys()
+        if APP in self.from_environment:
             for key in self.app(), new:  # old events need the old one when the variable changes
                 durable.write_first(self.folder / f"{APP}-{key.k}.vkey", f"{key.vkey}\n".encode())
             return
-        if is_there(self.file(APP)):
+        if path_exists(self.file(APP)):
             old = AppKey.parse(self.file(APP).read_text("utf-8").strip())
             if old.k != new.k:
                 durable.write_first(
                     self.folder / f"{APP}-{old.k}.key", f"{old.text()}\n".encode(), mode=_SECRET
                 )
         self._publish_app(new)
-        durable.move(self.folder / f"{NEXT}.key", self.file(APP))
+        durable.move(self.folder / f"{NEXT_KEY_STEM}.key", self.file(APP))
 
-    def settle(self, key_id: str) -> None:
+    def promote_if_signing(self, key_id: str) -> None:
         """Promote the prepared key if it already signs and the current key's file is gone.
 
         `key_id` is the id of the key that signs. Several processes may do this at once.
         """
-        is_lost = APP not in self.given and not _key_file_exists(self.file(APP))
-        if is_lost and any(key.k == key_id for key in self.waiting()):
+        is_lost = APP not in self.from_environment and not _key_file_exists(self.file(APP))
+        if is_lost and any(key.k == key_id for key in self.prepared_keys()):
             with contextlib.suppress(FileNotFoundError, ValueError):  # another process did it first
-                self.take_over()
+                self.promote_prepared()
 
     def publish_app(self) -> None:
         """Write the application's public key to its file, and keep the former one."""
@@ -264,20 +266,20 @@ class Keyring:
 
     def _publish_app(self, key: SigningKey) -> None:
         file = self.folder / f"{APP}.vkey"
-        if is_there(file):
+        if path_exists(file):
             old = VerifierKey.parse(file.read_text("utf-8").strip(), str(file))
             if old.text() == key.vkey:
                 return
             archive_file = self.folder / f"{APP}-{old.key_id.hex()}.vkey"
             durable.write_first(archive_file, f"{old.text()}\n".encode())
-        durable.place(file, f"{key.vkey}\n".encode(), over=lambda _: True)
+        durable.write_shared(file, f"{key.vkey}\n".encode(), over=lambda _: True)  # overwrites
 
-    def missing(self) -> tuple[str, ...]:
+    def missing_roles(self) -> tuple[str, ...]:
         """Return which of the three keys exist neither as a file nor as a variable."""
         return tuple(
             role
             for role in _ALGORITHM
-            if role not in self.given and not _key_file_exists(self.file(role))
+            if role not in self.from_environment and not _key_file_exists(self.file(role))
         )
 
     def make(self, *roles: str) -> list[Path]:
@@ -291,7 +293,7 @@ class Keyring:
             raise KeyUnusable(f"THIDUA_ORIGIN phải như thidua.example.vn/don-vi: {origin!r}")
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         new_files = []
-        for role in self.missing():
+        for role in self.missing_roles():
             if roles and role not in roles:
                 continue
             key = SigningKey.new(origin + _SUFFIX[role], _ALGORITHM[role])
@@ -321,8 +323,9 @@ class Keyring:
         return next(map(origin_of, self.published_apps()), None)
 
     def _key(self, role: str, kind: type[K]) -> K:
+        """Load a role's key from its environment variable, or else from its file."""
         file = self.file(role)
-        text = self.given.get(role)
+        text = self.from_environment.get(role)
         try:
             if text is None:
                 text = _text(file)
@@ -339,7 +342,9 @@ class Keyring:
                 )
             ) from None
         except OSError as error:
-            raise KeyUnusable(f"không đọc được {self._place(role)}: {why(error)}") from None
+            raise KeyUnusable(
+                f"không đọc được {self._place(role)}: {os_error_reason(error)}"
+            ) from None
         except UnicodeDecodeError:
             raise KeyUnusable(f"{self._place(role)}: không phải chữ mã hóa UTF-8") from None
         except (MalformedText, NoteError) as error:
@@ -353,12 +358,14 @@ class Keyring:
         if not key.name.endswith(_SUFFIX[role]):
             says = f"tên khóa là {key.name}, phải có dạng GỐC{_SUFFIX[role]}"
             raise KeyUnusable(f"{self._place(role)}: {says}")
-        if self.origin not in {None, origin := key.name.removesuffix(_SUFFIX[role])}:
+        origin = key.name.removesuffix(_SUFFIX[role])
+        if self.origin not in {None, origin}:
             says = f"là khóa của sổ {origin}, mà THIDUA_ORIGIN là {self.origin}"
             raise KeyUnusable(f"{self._place(role)}: {says}")
 
     def _place(self, role: str) -> str:
-        is_in_variable = role in self.given
+        """Name a key and its variable or file in Vietnamese, for error messages."""
+        is_in_variable = role in self.from_environment
         return f"{_VIET[role]} ({_variable(role) if is_in_variable else self.file(role)})"
 
 
@@ -373,7 +380,7 @@ def _text(file: Path) -> str:
 def _key_file_exists(file: Path) -> bool:
     """Return whether a file exists. Raises KeyUnusable if permission is denied."""
     try:
-        return is_there(file)
+        return path_exists(file)
     except PermissionError:
         raise KeyUnusable(_describe_denied_access(file)) from None
 
@@ -383,21 +390,23 @@ def _describe_denied_access(file: Path) -> str:
 
     This happens when root copies keys back from a backup: then they belong to root.
     """
-    way = [*reversed(file.parents), file]
-    place = next((step for step in way if not _is_accessible(step)), file)
-    owner, user = account_name(place.stat().st_uid), account_name(os.geteuid())
-    path = quote(str(place))
-    mends = (
-        f"hãy chạy bằng tài khoản root: chown -R {user}: {path} && chmod -R u+rwX {path}"
-        if place in {file, file.parent}
-        else f"hãy để thư mục khóa ở nơi tài khoản {user} vào được (THIDUA_KEYS)"
+    path_from_root = [*reversed(file.parents), file]
+    barrier = next((step for step in path_from_root if not _is_accessible(step)), file)
+    owner = account_name(barrier.stat().st_uid)
+    user = account_name(os.geteuid())
+    path = quote(str(barrier))
+    if barrier in {file, file.parent}:  # "run as root: …"
+        remedy = f"hãy chạy bằng tài khoản root: chown -R {user}: {path} && chmod -R u+rwX {path}"
+    else:  # a directory further up: "put the key directory where this account can reach it"
+        remedy = f"hãy để thư mục khóa ở nơi tài khoản {user} vào được (THIDUA_KEYS)"
+    return (
+        f"không đọc được khóa {file}: {barrier} là của {owner}, lệnh này chạy bằng {user}; {remedy}"
     )
-    return f"không đọc được khóa {file}: {place} là của {owner}, lệnh này chạy bằng {user}; {mends}"
 
 
 def _is_accessible(place: Path) -> bool:
-    way = os.X_OK if place.is_dir() else os.R_OK
-    return os.access(place, way, effective_ids=True)
+    access_mode = os.X_OK if place.is_dir() else os.R_OK
+    return os.access(place, access_mode, effective_ids=True)
 
 
 def _variable(role: str) -> str:

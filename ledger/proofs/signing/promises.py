@@ -21,19 +21,19 @@ from threading import Condition, Thread
 from typing import Any
 from weakref import WeakSet
 
-from ledger.kernel.system_errors import is_there, why
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.kernel.system_errors import os_error_reason, path_exists
+from ledger.proofs.merkle.strict_parsing import MalformedText
 
 GROUP_SECONDS = 0.05
 """How long promises are collected before they are synced to disk together. With the disk's own time
 this stays well below 100 ms, the limit within which every promise is on disk.
 """
 
-_AGAIN_SECONDS = 2
+_RETRY_SECONDS = 2
 
 _RECORD = struct.Struct(">Q32s")
-_MARK = struct.Struct(">I")
-RECORD_BYTES = _RECORD.size + _MARK.size
+_CHECKSUM = struct.Struct(">I")
+RECORD_BYTES = _RECORD.size + _CHECKSUM.size
 _READ_RECORDS = 4_096
 
 TORN_BYTES = 1_000 * RECORD_BYTES
@@ -58,24 +58,24 @@ class Promises:
         *,
         compare: Callable[[Any], None] = lambda _: None,
     ) -> None:
-        """Take the file, and a function to call when an incomplete record was removed.
+        """Take the file, and `say`, which warns of a removed torn record or a failed last write.
 
         `compare` gets a connection, and raises PromisesLost if its database has another history.
         """
-        self._file, self._say, self._compare = file, say, compare
+        self._file, self._warn, self._compare = file, say, compare
         self._compared: WeakSet[object] = WeakSet()
-        self._last = 0
-        self._seen = 0
-        """The file's size when `_last`, the highest promised position, was last read from it."""
+        self._last_position = 0
+        self._seen_size = 0
+        """The file's size when the highest promised position (`_last_position`) was last read."""
         self._handle: int | None = None
         self._changed = Condition()
         self._unwritten: dict[int, bytes] = {}
-        self._written: dict[int, bytes] = {}  # but not synced yet
+        self._unsynced: dict[int, bytes] = {}  # written, but not synced yet
         self._trouble: OSError | None = None
         self._closing = False
-        self._keeper: Thread | None = None
+        self._sync_thread: Thread | None = None
 
-    def ready(self) -> None:
+    def ensure_writable(self) -> None:
         """Open the file, and write promises that could not be written before.
 
         This also reads what other processes have promised since. Raises PromisesBroken if that
@@ -103,7 +103,9 @@ class Promises:
                 self._compared = WeakSet()
                 raise
             except OSError as error:
-                raise PromisesBroken(BROKEN.format(self._file, why(error))) from error
+                raise PromisesBroken(
+                    PROMISES_BROKEN_MESSAGE.format(self._file, os_error_reason(error))
+                ) from error
             self._compared.add(connection)
 
     def expect_after(self, position: int) -> None:
@@ -113,22 +115,22 @@ class Promises:
         events. Recording others in their place would create a second history, at which the log
         would stop for good.
         """
-        if position <= self._last:
-            raise PromisesLost(LOST.format(position - 1, self._last))
+        if position <= self._last_position:
+            raise PromisesLost(PROMISES_LOST_MESSAGE.format(position - 1, self._last_position))
 
-    def reaches(self, position: int) -> bool:
+    def has_promised(self, position: int) -> bool:
         """Return whether any process has promised this position or a later one."""
-        return position <= self._last or position <= last_promised(self._file)
+        return position <= self._last_position or position <= last_promised(self._file)
 
     def promise(self, leaves: Iterable[tuple[int, bytes]]) -> None:
-        """Add promises for recorded events; returns at once.
+        """Write promises, as (position, Merkle leaf hash), without waiting for the disk sync.
 
-        Never raises, because the events are recorded. If writing fails, `ready` and `wait` try
-        again and report it.
+        Never raises, because the events are recorded. If writing fails, `ensure_writable` and
+        `wait` try again and report it.
         """
         with self._changed:
             new_promises = dict(leaves)
-            self._last = max([self._last, *new_promises])
+            self._last_position = max([self._last_position, *new_promises])
             self._unwritten.update(new_promises)
             with contextlib.suppress(OSError):
                 self._write()
@@ -148,49 +150,53 @@ class Promises:
             try:
                 self._write()
             except OSError as error:
-                self._say(BROKEN.format(self._file, why(error)))
+                self._warn(PROMISES_BROKEN_MESSAGE.format(self._file, os_error_reason(error)))
             self._closing = True
             self._changed.notify_all()
-        if self._keeper:
-            self._keeper.join()
+        if self._sync_thread:
+            self._sync_thread.join()
         with self._changed:
             if self._handle is not None:
                 os.close(self._handle)
-            self._handle, self._keeper, self._closing = None, None, False
+            self._handle, self._sync_thread, self._closing = None, None, False
 
     def _is_synced(self, position: int) -> bool:
         if self._trouble:
             raise self._trouble
         self._write()
-        return position not in self._written
+        return position not in self._unsynced
 
     @contextlib.contextmanager
     def _as_broken(self) -> Iterator[None]:
         try:
             yield
         except OSError as error:
-            raise PromisesBroken(BROKEN.format(self._file, why(error))) from error
+            raise PromisesBroken(
+                PROMISES_BROKEN_MESSAGE.format(self._file, os_error_reason(error))
+            ) from error
 
     def _open(self) -> None:
         self._file.parent.mkdir(parents=True, exist_ok=True)
         self._handle = os.open(self._file, os.O_RDWR | os.O_APPEND | os.O_CREAT, 0o600)
         with _file_lock(self._handle):
             if cut_bytes := _cut_torn(self._handle):
-                self._say(f"{self._file}: đã cắt {cut_bytes} byte của bản ghi dở dang ở cuối")
-        self._keeper = Thread(target=self._sync_in_groups, name="promises", daemon=True)
-        self._keeper.start()
+                self._warn(f"{self._file}: đã cắt {cut_bytes} byte của bản ghi dở dang ở cuối")
+        self._sync_thread = Thread(target=self._sync_in_groups, name="promises", daemon=True)
+        self._sync_thread.start()
 
     def _read_others(self) -> None:
-        """Raise `_last` to the newest promise in the file."""
+        """Raise `_last_position` to the newest promise in the file."""
         if self._handle is None:
             return
         with _file_lock(self._handle, fcntl.LOCK_SH):
             size = os.fstat(self._handle).st_size
-            if size != self._seen:
-                many = abs(size - self._seen) // RECORD_BYTES + 1
+            if size != self._seen_size:
+                many = abs(size - self._seen_size) // RECORD_BYTES + 1
                 newest = _newest(self._handle, min(many, _READ_RECORDS))
-                self._last = max([self._last, *(position for position, _ in newest)])
-                self._seen = size
+                self._last_position = max(
+                    [self._last_position, *(position for position, _ in newest)]
+                )
+                self._seen_size = size
 
     def _write(self) -> None:
         """Append all promises that are not written yet, or none of them."""
@@ -207,9 +213,9 @@ class Promises:
                     os.ftruncate(self._handle, size)
             if bytes_written < len(data):
                 raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
-        if self._seen == size:
-            self._seen += bytes_written
-        self._written.update(self._unwritten)
+        if self._seen_size == size:
+            self._seen_size += bytes_written
+        self._unsynced.update(self._unwritten)
         self._unwritten.clear()
         self._changed.notify_all()
 
@@ -217,33 +223,33 @@ class Promises:
         """Sync what was written, in groups, until closed."""
         while True:
             with self._changed:
-                while not (self._closing or self._written):
-                    self._changed.wait(_AGAIN_SECONDS if self._unwritten else None)
+                while not (self._closing or self._unsynced):
+                    self._changed.wait(_RETRY_SECONDS if self._unwritten else None)
                     with contextlib.suppress(OSError):  # others learn of an event by its promise
                         self._write()
-                if not self._written or self._handle is None:
+                if not self._unsynced or self._handle is None:
                     return
                 self._changed.wait_for(lambda: self._closing, GROUP_SECONDS)
-                group, handle, trouble = dict(self._written), self._handle, None
+                group, handle, trouble = dict(self._unsynced), self._handle, None
             try:
                 os.fdatasync(handle)
             except OSError as error:  # the disk's content is unknown now, so all is written again
                 trouble = error
             with self._changed:
                 for position in group:
-                    del self._written[position]
+                    del self._unsynced[position]
                 if trouble:
                     self._trouble, self._unwritten = trouble, {**group, **self._unwritten}
                 self._changed.notify_all()
 
 
-BROKEN = (
+PROMISES_BROKEN_MESSAGE = (
     "sổ hứa {} không ghi được ({}). Mọi điều đã ghi vẫn an toàn trong cơ sở dữ liệu; việc ghi tiếp "
     "dừng lại cho đến khi ghi được tệp này: hãy giải phóng chỗ trên đĩa hoặc sửa quyền của tệp"
 )
 
 
-LOST = (
+PROMISES_LOST_MESSAGE = (
     "cơ sở dữ liệu đang dùng chỉ có {} sự kiện, mà sự kiện số {} đã được báo là đã ghi: máy chủ dự "
     "phòng vừa thay thế còn thiếu, hoặc sổ đã bị đưa lùi. Chưa ghi gì thêm vào đó. Hãy đưa dịch vụ "
     "về cơ sở dữ liệu có đủ sự kiện; không thể thì dừng dịch vụ ở mọi máy, chạy «thidua log "
@@ -267,15 +273,15 @@ class PromiseReader:
         first was broken. Raises MalformedText if a record is invalid, except in a torn end of
         the file.
         """
-        for position, leaf in self.fresh():
+        for position, leaf in self.unread_promises():
             self._waiting.setdefault(position, leaf)
         for position in [position for position in self._waiting if position <= after]:
             del self._waiting[position]
         return iter(sorted(self._waiting.items()))
 
-    def fresh(self) -> Iterator[tuple[int, bytes]]:
+    def unread_promises(self) -> Iterator[tuple[int, bytes]]:
         """Yield the promises that were not read yet."""
-        if not is_there(self._file):
+        if not path_exists(self._file):
             return
         with self._file.open("rb") as journal, _file_lock(journal.fileno(), fcntl.LOCK_SH):
             size = os.fstat(journal.fileno()).st_size
@@ -326,7 +332,7 @@ def every_promise(file: Path, end: int) -> Iterator[tuple[int, bytes]]:
     Raises MalformedText if a record is invalid, except in a torn end of the file.
     """
     reader = PromiseReader(file)
-    for record in reader.fresh():
+    for record in reader.unread_promises():
         if reader.offset > end:
             return
         yield record
@@ -334,13 +340,13 @@ def every_promise(file: Path, end: int) -> Iterator[tuple[int, bytes]]:
 
 def _record(position: int, leaf: bytes) -> bytes:
     body = _RECORD.pack(position, leaf)
-    return body + _MARK.pack(zlib.crc32(body))
+    return body + _CHECKSUM.pack(zlib.crc32(body))
 
 
 def _read(data: bytes) -> tuple[int, bytes] | None:
-    """Return a record's position and leaf; None if it is incomplete."""
+    """Return a record's position and leaf; None for a wrong length or checksum, or position 0."""
     body, mark = data[: _RECORD.size], data[_RECORD.size :]
-    if len(data) != RECORD_BYTES or _MARK.unpack(mark)[0] != zlib.crc32(body):
+    if len(data) != RECORD_BYTES or _CHECKSUM.unpack(mark)[0] != zlib.crc32(body):
         return None
     position, leaf = _RECORD.unpack(body)
     return (position, leaf) if position else None

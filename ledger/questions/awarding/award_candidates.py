@@ -1,9 +1,11 @@
 """Query: the units of a season with their points, awards in progress, and the award to suggest.
 
-Pages use it to prefill award forms and to remind people of the next step. A unit's "place" is
-its rank in the cluster, or the quota slot that the rank earns. The "ladder" is the ordered list
-of awards; "titles" are given beside it. A "verdict" says whether a unit meets an award's
-conditions.
+Pages use it to prefill award forms and to remind people of the next step. Usually a cluster
+nominates a unit, the council proposes it, and an authority grants the award. A "level" is an
+award's code. A unit's "place" is its rank in the cluster, or the quota slot that the rank earns.
+The "ladder" is the ordered list of awards; "titles" are given `beside` it. A "verdict" says whether
+a unit meets an award's conditions. A `Reckoning` is a view of the journal at a point in time, and
+`@reckoned` memoises a function of it.
 """
 
 from collections import defaultdict
@@ -15,18 +17,14 @@ from ledger.aggregates.award import Award, Level
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
-from ledger.projections.eligibility import case, verdicts
-from ledger.questions.awarding.award_register import (
-    AwardRegister,
-    AwardTold,
-    listed_result,
-    listed_units,
-)
+from ledger.projections.eligibility import build_unit_case, verdicts
+from ledger.questions.awarding.award_register import listed_result, listed_units
+from ledger.questions.awarding.award_views import AwardRegister, AwardTold
 from ledger.questions.awarding.eligibility import Eligibility, VerdictTold, eligibilities
 from ledger.questions.awarding.empty_places import empty_places, vacated_places
 from ledger.questions.awarding.place_views import PlaceOfUnit, places_of_units
 from ledger.questions.disagreements.moved_places import LostPlace, lost_places
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.rulebook.eligibility import CaseVerdict
@@ -40,10 +38,11 @@ _CHOSEN = frozenset({"NOMINATED", "PROPOSED", "GRANTED"})
 class AwardCandidate:
     """A unit in its cluster's order of points, with its awards that are under way.
 
-    `nominated` is the award for which the cluster nominated it, `verdict` the one on that, and
-    `allowed` what it may be proposed for by that verdict; all None without a nomination. `awaited`
-    is the award that pages may suggest, see `awaited_awards`. `by_place` are the awards and titles
-    that its place gives it, that need no nomination, and for which nobody in its cluster is chosen.
+    `nominated` is the award for which the cluster nominated it, `verdict` the verdict on that, and
+    `allowed` what it may be proposed for by that verdict; all None without a nomination.
+    `awaited_level` is the award that pages may suggest, see `awaited_awards`. `levels_by_rank` are
+    the awards and titles that its place gives it, that need no nomination, and for which nobody in
+    its cluster is chosen.
     """
 
     cluster: str
@@ -55,23 +54,29 @@ class AwardCandidate:
     allowed: str | None = None
     verdict: VerdictTold | None = None
     basis: Eligibility | None = None
-    awaited: str | None = None
+    awaited_level: str | None = None
     place: PlaceOfUnit | None = None
-    by_place: tuple[str, ...] = ()
+    levels_by_rank: tuple[str, ...] = ()
     free_place: str | None = None
-    """The award that its rank gives it and that has room, once its cluster has nominated."""
-    lost: tuple[str, ...] = ()
+    """The award with a free slot that its rank earns; None until its cluster has nominated."""
+    lost_levels: tuple[str, ...] = ()
     """Its awards that lost their place and wait for a review; no form fills them in."""
-    vacated: str | None = None
+    vacated_level: str | None = None
     """The award of a cancelled grant that its rank gives it, if that needs no nomination."""
 
     def question(self, rules: Regulation) -> str | None:
-        """Return a question for the proposer, if the rank earns more than is suggested."""
-        level, usual = self.free_place, self.suggested_award(rules)
-        if not level or (usual and rules.rank[usual] <= rules.rank[level]):
+        """Return a question for the proposer, if the rank earns more than is suggested.
+
+        There is none once a ladder award of the unit has been proposed or put to a ballot.
+        """
+        level = self.free_place
+        suggestion = self.suggested_award(rules)
+        # A higher award has a smaller `rank`.
+        if not level or (suggestion and rules.rank[suggestion] <= rules.rank[level]):
             return None
         if any(award.is_proposal or award.ballots for award in self.awards if not award.beside):
             return None
+        # The text gives the nomination and what today's rank earns, and asks which to propose.
         nomination_text = (
             f"Được suy tôn {rules.award_name(self.nominated)}" if self.nominated else None
         )
@@ -83,26 +88,30 @@ class AwardCandidate:
     def suggested_award(self, rules: Regulation) -> str | None:
         """Return the award to prefill in a form, or None.
 
-        It follows the unit's nomination, limited to what its rank earns, or else a passed ballot.
+        `vacated_level` comes first. A nominee's award follows its nomination, rank and ballots.
+        Others get that of a passed ballot or their rank, unless one is already proposed or decided.
         """
         ladder = [award for award in self.awards if not award.beside]
-        if self.vacated:
-            return self.vacated
-        if not self.nominated:
-            is_settled = any(award.proposed_by or award.authority for award in ladder)
-            voted_levels = (award.level for award in ladder if award.ballot_met and not award.ended)
-            return None if is_settled else _on_ladder((*voted_levels, *self.by_place), rules)
+        if self.vacated_level:
+            return self.vacated_level
+        if self.nominated:
+            return self._suggestion_for_nominee(ladder, rules)
+        if any(award.proposed_by or award.authority for award in ladder):  # proposed or decided
+            return None
+        voted_levels = (award.level for award in ladder if award.ballot_met and not award.ended)
+        return _on_ladder((*voted_levels, *self.levels_by_rank), rules)
+
+    def _suggestion_for_nominee(self, ladder: list[AwardTold], rules: Regulation) -> str | None:
         if any(award.ballot_met and award.level == self.free_place for award in ladder):
-            return self.free_place
-        level = self.allowed and self.awaited
-        breaches = (
-            fault.code for award in ladder if award.level == level for fault in award.contradictions
-        )
-        if self.place and "OUTSIDE_PLACES" in breaches:
+            return self.free_place  # the council's ballot for the free slot has passed
+        level = self.allowed and self.awaited_level
+        awaited_awards = [award for award in ladder if award.level == level]
+        breaches = (fault.code for award in awaited_awards for fault in award.contradictions)
+        if self.place and "OUTSIDE_PLACES" in breaches:  # its rank does not earn that award
             return _on_ladder(self.place.awards, rules)
-        if any(award.dropped and award.level == level for award in ladder):
-            lower = self.place.awards if self.place else ()
-            return _on_ladder((code for code in lower if code != level), rules)
+        if any(award.dropped for award in awaited_awards):  # that nomination has ended
+            earned_levels = self.place.awards if self.place else ()
+            return _on_ladder((code for code in earned_levels if code != level), rules)
         return level
 
 
@@ -112,8 +121,8 @@ def _on_ladder(awards: Iterable[str], rules: Regulation) -> str | None:
 
 
 def award_by_place(ledger: Ledger, season: str, unit: str) -> str | None:
-    """Return the award that a unit's rank earns, unless the council ended that nomination."""
-    rules = rules_at_hand(ledger, season)
+    """Return the first ladder award that a unit's rank earns, skipping ended nominations."""
+    rules = rules_for_wording(ledger, season)
     results = eligibilities(ledger, season, [unit]) if has_places(rules) else ()
     place_awards = (
         code for eligibility in results if eligibility.place for code in eligibility.place.awards
@@ -125,7 +134,7 @@ def award_by_place(ledger: Ledger, season: str, unit: str) -> str | None:
 def candidates(
     ledger: Ledger, season: str, cluster: str | None, register: AwardRegister
 ) -> list[AwardCandidate]:
-    """Return the units of a cluster, or of all clusters of a season, as they are now."""
+    """Return the current members of a cluster, or of all of a season's, with their awards."""
     awards = defaultdict(list)
     for progress in register.awards:
         awards[progress.unit].append(progress)
@@ -135,7 +144,7 @@ def candidates(
     eligibility_by_unit = {
         basis.unit: basis for basis in eligibilities(ledger, season, [*nominees])
     }
-    rules = rules_at_hand(ledger, season)
+    rules = rules_for_wording(ledger, season)
     candidate_rows = []
     for code in [cluster] if cluster else clusters_of(ledger, season):
         rows = standings(ledger, season, code).rows
@@ -149,33 +158,33 @@ def candidates(
         empty = empty_places(ledger.reckoning(), season, code, rules) if has_nominated else {}
         losses = lost_places(ledger.reckoning(), season, code)
         vacated_levels = {award.unit: award.level for award in vacated_awards(ledger, season, code)}
-        for place in rows:
-            if place.left_on is not None:
+        for standing in rows:
+            if standing.left_on is not None:
                 continue
-            award = nominees.get(place.unit)
-            basis = eligibility_by_unit.get(place.unit)
+            award = nominees.get(standing.unit)
+            basis = eligibility_by_unit.get(standing.unit)
             verdict = _verdict(award, basis) if award else None
             candidate_rows.append(
                 AwardCandidate(
                     cluster=code,
-                    unit=place.unit,
-                    rank=place.rank,
-                    points=place.figure,
-                    awards=tuple(awards[place.unit]),
+                    unit=standing.unit,
+                    rank=standing.rank,
+                    points=standing.figure,
+                    awards=tuple(awards[standing.unit]),
                     nominated=award.nominated if award else None,
                     allowed=verdict.award if verdict else None,
                     verdict=verdict,
                     basis=basis,
-                    place=by_quota.get(place.unit),
-                    by_place=tuple(
-                        award.level for award in awards_by_place if award.unit == place.unit
+                    place=by_quota.get(standing.unit),
+                    levels_by_rank=tuple(
+                        award.level for award in awards_by_place if award.unit == standing.unit
                     ),
                     free_place=_on_ladder(
-                        (level for level in empty if place.unit in empty[level]), rules
+                        (level for level in empty if standing.unit in empty[level]), rules
                     ),
-                    awaited=_awaited_level(award, verdict, rules, losses) if award else None,
-                    lost=tuple(loss.level for loss in losses if loss.unit == place.unit),
-                    vacated=vacated_levels.get(place.unit),
+                    awaited_level=_awaited_level(award, verdict, rules, losses) if award else None,
+                    lost_levels=tuple(loss.level for loss in losses if loss.unit == standing.unit),
+                    vacated_level=vacated_levels.get(standing.unit),
                 )
             )
     return candidate_rows
@@ -187,14 +196,16 @@ def placed_awards(
     """Return the awards that a cluster's units earn by rank alone, without a nomination.
 
     An award is left out once any unit of the cluster is nominated, proposed or granted for it.
+    Under a built-in regulation the list is always empty.
     """
-    rules = rules_at_hand(ledger, season)
+    rules = rules_for_wording(ledger, season)
     existing_awards = {
         (award.unit, award.level): award for award in awards if award.cluster == cluster
     }
     chosen_levels = {award.level for award in existing_awards.values() if award.status in _CHOSEN}
     candidate_awards = []
     for rule in rules.awards:
+        # `before` lists the steps that an award requires. A shipped regulation is a built-in one.
         if rules.is_shipped or "NOMINATED" in rule.before or rule.code in chosen_levels:
             continue
         placing = cluster_result(ledger.reckoning(), season, cluster, rules).placing
@@ -207,8 +218,8 @@ def placed_awards(
 
 
 def vacated_awards(ledger: Ledger, season: str, cluster: str) -> list[AwardTold]:
-    """Return the awards that pass to other units after a cancellation, without a nomination."""
-    rules = rules_at_hand(ledger, season)
+    """Return the ladder awards that a cancellation frees for others and need no nomination."""
+    rules = rules_for_wording(ledger, season)
     return [
         AwardTold(unit=unit, cluster=cluster, level=level, status="", steps=rule.before)
         for unit, level in vacated_places(ledger.reckoning(), season, cluster)
@@ -224,7 +235,7 @@ def awaited_awards(ledger: Ledger, season: str) -> Mapping[str, str]:
     if that award lost its place or was cancelled.
     """
     reckoning = ledger.reckoning()
-    rules = rules_at_hand(ledger, season)
+    rules = rules_for_wording(ledger, season)
     parts = (
         _awaited_in(reckoning, season, cluster, rules.id)
         for cluster in listed_units(reckoning, season)
@@ -239,15 +250,13 @@ def _awaited_in(
     """Return `awaited_awards` for one cluster; verdicts use the season's last regulation."""
     rules = reckoning.regulations.by_id(regulation)
     level_by_unit = {}
-    for member in listed_result(reckoning, season, cluster, regulation).staying:
+    for member in listed_result(reckoning, season, cluster, regulation).current_members:
         if nominated_level := member.award.nominated:
-            unit_case = case(member.known)
-            verdict = dict(
-                verdicts(unit_case, reckoning.regulations.by_id(unit_case.regulation))
-            ).get(nominated_level)
-            if level := _awaited_level(
-                member.award, verdict, rules, lost_places(reckoning, season, cluster)
-            ):
+            unit_case = build_unit_case(member.known_facts)
+            case_rules = reckoning.regulations.by_id(unit_case.regulation)
+            verdict = dict(verdicts(unit_case, case_rules)).get(nominated_level)
+            losses = lost_places(reckoning, season, cluster)
+            if level := _awaited_level(member.award, verdict, rules, losses):
                 level_by_unit[member.unit] = level
     return level_by_unit
 
@@ -263,21 +272,29 @@ def _awaited_level(
     rules: Regulation,
     losses: Iterable[LostPlace],
 ) -> str | None:
-    # The verdict on an unfit unit already names the lower award that it may have.
     """Return the award to suggest for a nominated unit, or None; see `awaited_awards`."""
-    if (award.code(2), award.nominated) in {
-        (loss.unit, loss.level) for loss in losses if not loss.is_unfit
-    }:
+    # The verdict on an unfit unit already names the lower award that it may have.
+    lost_awards = {(loss.unit, loss.level) for loss in losses if not loss.is_unfit}
+    unit = award.code(2)  # the stream id is award/season/unit
+    if (unit, award.nominated) in lost_awards:
         return None
-    pending = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
-    level = verdict.award if verdict and not pending else award.nominated
+    lacks_facts = verdict is None or (verdict.award is None and verdict.headline == "PENDING")
+    level = verdict.award if verdict and not lacks_facts else award.nominated
     decision = award.decisions.get(level or "")
-    if decision and decision.cancelled > award.nominated_at:
+    if decision and decision.cancelled > award.nominated_at:  # both are journal positions
         return None
-    undecided_levels = {code for _, code in award.proposals} - award.decisions.keys()
-    for step in (code for code in rules.rank if code not in rules.titles):  # the highest first
-        if step == level:
+    return _unless_superseded(level, award, rules)
+
+
+def _unless_superseded(level: str | None, award: Award, rules: Regulation) -> str | None:
+    """Return `level` if it is on the ladder and no higher award supersedes it; otherwise None.
+
+    A higher award does so if it is granted, or proposed, undecided and not the nominated one.
+    """
+    undecided_proposals = {code for _proposer, code in award.proposals} - award.decisions.keys()
+    for rung in (code for code in rules.rank if code not in rules.titles):  # the highest first
+        if rung == level:
             return level
-        if award.granted(step) or (step in undecided_levels and step != award.nominated):
-            break
+        if award.is_granted(rung) or (rung in undecided_proposals and rung != award.nominated):
+            return None
     return None

@@ -8,9 +8,9 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 
 from ledger.english.phrases import phrase
-from ledger.questions.awarding.award_register import LAPSED, MENDED, AwardTold
+from ledger.questions.awarding.award_views import LAPSED, MENDED, AwardTold
 from ledger.questions.awarding.loose_ends import UNDECIDED, LooseEnd
-from ledger.questions.owed.terms import DEBTS
+from ledger.questions.owed.debt_types import DEBTS
 from ledger.questions.working_year.finding_kinds import TITLES
 
 FAULT_TITLES: dict[str, str] = {
@@ -30,7 +30,7 @@ _AwardWithCodes = tuple[AwardTold, list[str]]
 _OpenEnds = dict[tuple[str, str], list[LooseEnd]]
 
 
-def open_ends(awards: Sequence[AwardTold], ends: Sequence[LooseEnd]) -> _OpenEnds:
+def open_tasks_by_award(awards: Sequence[AwardTold], ends: Sequence[LooseEnd]) -> _OpenEnds:
     """Return what is still open about each award, by unit and level."""
     return {
         (award.unit, award.level): [
@@ -69,7 +69,7 @@ def _sort_by_codes(
     return sorted(pairs, key=lambda pair: order(pair[1][0]))
 
 
-def awards_said(
+def awards_heading(
     awards: Sequence[AwardTold],
     faults: Sequence[_AwardWithCodes],
     tasks: Sequence[_AwardWithCodes] = (),

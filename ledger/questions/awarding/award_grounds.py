@@ -1,32 +1,36 @@
 """The basis of an award: the verdict that its last step relied on, today's, and what changed.
 
 A "step" is a nomination, proposal or decision. Each stores the eligibility verdict and the
-total that it relied on ("went by"). A command that changes the basis of a granted award records
-a review flag (R-27), using the same verdict and comparison as here. `Award.reviews` says which
-flags are open. A mistyped total that was corrected in place does not count as a change: the
-step keeps the total that it relied on, and queries report the right one.
+total that it relied on ("went by"). A `level` is an award's code. A command that changes the basis
+of a granted award records a review flag (R-27), using the same verdict and comparison as here.
+`Award.reviews` says which flags are open. A mistyped total that was corrected does not count as a
+change: the step keeps the total that it relied on, and queries report the right one.
+
+An event's `position` is where it was appended, and `stands_at` where it sorts: a correction sorts
+where the event that it `corrects` did. To insert a document that is entered late, the events after
+it are voided and replayed; those have `makes_room`. `standing` returns a history's valid events.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
-from itertools import chain, groupby
+from itertools import groupby
 
 from ledger.aggregates.award import Award, Level, Verdict, contradicts
 from ledger.aggregates.award.award import needs_review
-from ledger.aggregates.award.events import only_lowered
+from ledger.aggregates.award.events import is_merely_downgraded
 from ledger.aggregates.award.wording import Wording
 from ledger.aggregates.scorecard import LineRecomputed, SelfScoreSubmitted
 from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import VIETNAM, Points, viet, viet_day
-from ledger.projections.card_score import scores_of
+from ledger.projections.card_score import scores_from_histories
 from ledger.projections.cluster_result import MemberResult
 from ledger.projections.eligibility import (
     NOTHING_KNOWN,
     UnitCase,
-    case,
-    known_in_memory,
+    build_unit_case,
+    fold_known_facts,
     verdict_for,
 )
 from ledger.projections.entry_keys import entry_keys
@@ -65,34 +69,47 @@ def corrected_total(
     """
     if went_by is None or not any(event.corrects and event.position > stands_at for event in card):
         return None
-    earlier_events: dict[int, AnyRecorded] = {}
-    for event in card:
-        if (
-            event.facts.position in earlier_events
-            if type(event.facts) is EnteredInError
-            else event.stands_at < stands_at
-        ):
-            earlier_events[event.position] = event
-    before = [*earlier_events.values()]
+    before = _corrected_history_before(stands_at, card)
     points = _total(before)
-    fix = next(
-        (event for event in _giving_the_total(before) if event.corrects or event.inserted_at), None
-    )
-    # A late document is not a typo: the total really changed.
-    fix = fix if fix and fix.corrects and not fix.makes_room else None
+    fix = _typo_fix_giving_total(before)
     if points is None or points == went_by or fix is None or fix.position < stands_at:
         return None
     valid = standing(before)
-    since = next(valid[n].on for n in reversed(range(len(valid))) if _total(valid[:n]) != points)
-    says = (
+    # The date of the last event that changed the total, which brought it to `points`.
+    newest_first = reversed(range(len(valid)))
+    since = next(valid[index].on for index in newest_first if _total(valid[:index]) != points)
+    says = (  # "mistyped as X points, corrected on …; it is really Y points since …"
         f"sổ ghi nhầm {viet(went_by)} điểm, đã sửa ngày {viet_day(_entered_on(fix))}; "
         f"đúng là {viet(points)} điểm từ ngày {viet_day(since)}"
     )
     return CorrectedTotal(position=fix.position, on=_entered_on(fix), says=says, points=points)
 
 
+def _corrected_history_before(stands_at: int, card: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    """Return a scorecard's events that sort before a position, with later corrections of them."""
+    earlier_events: dict[int, AnyRecorded] = {}
+    for event in card:
+        if type(event.facts) is EnteredInError:
+            is_earlier = event.facts.position in earlier_events
+        else:
+            is_earlier = event.stands_at < stands_at
+        if is_earlier:
+            earlier_events[event.position] = event
+    return [*earlier_events.values()]
+
+
+def _typo_fix_giving_total(card: Sequence[AnyRecorded]) -> AnyRecorded | None:
+    """Return the last correction that gave the total; None if a late document gave it since."""
+    for event in _events_giving_total(card):
+        if event.corrects and not event.makes_room:
+            return event
+        if event.corrects or event.inserted_at:  # a late document: the total really changed
+            return None
+    return None
+
+
 def _total(card: Sequence[AnyRecorded]) -> Points | None:
-    scores = scores_of([(card[0].stream, card)]) if card else {}
+    scores = scores_from_histories([(card[0].stream, card)]) if card else {}
     return next((score.figure for score in scores.values()), None)
 
 
@@ -101,21 +118,30 @@ def _moves_total(event: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
     return _total(before) != _total([*before, event])
 
 
-def _giving_the_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
+def _events_giving_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
     """Yield one event per command that brought a corrected scorecard to its total, last first."""
     if not any(r.corrects for r in card):
         return
+    # Remove commands from the end one by one, and compare the total before and after each.
     total = after = _total(card)
     for _, events in groupby(reversed(card), entry_keys(card)):
-        act = [*events]
-        card = card[: -len(act)]
-        if (before := _total(card)) != after == total:
-            original_events = (
-                (r for r in reversed(act) if not r.makes_room) if act[-1].makes_room else ()
-            )
-            corrections = (r for r in act if r.corrects and r.corrects.changes)
-            yield next(chain(corrections, original_events), act[0])
+        command = [*events]
+        card = card[: -len(command)]
+        before = _total(card)
+        if after == total and before != total:
+            yield _main_event(command)
         after = before
+
+
+def _main_event(newest_first: Sequence[AnyRecorded]) -> AnyRecorded:
+    """Return a command's typed correction, else its late document's event, else its last event."""
+    for event in newest_first:
+        if event.corrects and event.corrects.changes:
+            return event
+    last, first = newest_first[0], newest_first[-1]
+    if first.makes_room:
+        return next((event for event in reversed(newest_first) if not event.makes_room), last)
+    return last
 
 
 def _entered_on(recorded: AnyRecorded) -> date:
@@ -137,7 +163,7 @@ def verdict_to_record(
     requested_level, verdict = verdict_for(unit_case, level, award.nominated_for, rules)
     if verdict.headline == "DOWNGRADED" and requested_level == level:
         requested_level, verdict = verdict_for(
-            unit_case, level, higher or award.judged_from(level), rules
+            unit_case, level, higher or award.evaluated_level(level), rules
         )
     positions = {p for f in verdict.findings for p in f.positions}
     positions.update(unit_case.facts.points_positions, unit_case.facts.party_positions)
@@ -157,9 +183,12 @@ def facts_after(
     histories: Mapping[str, Sequence[AnyRecorded]], unit: str, day: date
 ) -> list[AnyRecorded]:
     """Return, in order, the events behind a unit's verdicts that happened after `day`."""
-    of_facts = (h for stream, h in histories.items() if STREAMS[kind_of(stream)].review_cause)
-    valid = (r for h in of_facts if any(unit in units_of(r) for r in h) for r in standing(h))
-    return sorted((r for r in valid if happened_after(r, day)), key=lambda r: r.order)
+    later_events: list[AnyRecorded] = []
+    for stream, history in histories.items():
+        affects_verdicts = STREAMS[kind_of(stream)].review_cause
+        if affects_verdicts and any(unit in units_of(event) for event in history):
+            later_events += (event for event in standing(history) if happened_after(event, day))
+    return sorted(later_events, key=lambda event: event.order)
 
 
 def case_without(
@@ -169,12 +198,12 @@ def case_without(
     events: Sequence[AnyRecorded],
 ) -> UnitCase:
     """Return the case of an award's unit without some events, under the regulation of a day."""
-    excluded_positions = {r.position for r in events}
-    left = {
-        **histories,
-        **{s: standing(histories[s], excluded_positions) for s in {r.stream for r in events}},
-    }
-    return case(known_in_memory(left, award.code(1), award.code(2)) or NOTHING_KNOWN, on)
+    excluded_positions = {event.position for event in events}
+    remaining = {**histories}
+    for stream in {event.stream for event in events}:
+        remaining[stream] = standing(histories[stream], excluded_positions)
+    known_facts = fold_known_facts(remaining, season=award.code(1), unit=award.code(2))
+    return build_unit_case(known_facts or NOTHING_KNOWN, on)
 
 
 @dataclass(frozen=True)
@@ -186,31 +215,34 @@ class AwardGrounds:
     """The last of those steps."""
 
     @property
-    def then(self) -> Verdict:
+    def recorded_verdict(self) -> Verdict:
         """The verdict that the step relied on."""
         verdict: Verdict = self.step.facts.verdict
         return verdict
 
     @cached_property
-    def now(self) -> Verdict | None:
+    def current_verdict(self) -> Verdict | None:
         """The verdict under today's facts; None if the regulation no longer has the award."""
         member, level = self.member, self.step.facts.level
         if level not in member.rules.rank:
             return None
-        return verdict_to_record(case(member.known), level, member.award, member.rules)
+        return verdict_to_record(
+            build_unit_case(member.known_facts), level, member.award, member.rules
+        )
 
     @property
     def improved_verdict(self) -> Verdict | None:
         """Today's verdict, if it has another conclusion that calls for no review."""
-        now, level, rules = self.now, self.step.facts.level, self.member.rules
-        if now is None or now.conclusion == self.then.conclusion:
+        now, level, rules = self.current_verdict, self.step.facts.level, self.member.rules
+        if now is None or now.conclusion == self.recorded_verdict.conclusion:
             return None
-        return None if needs_review(level, self.then, now, rules) else now
+        return None if needs_review(level, self.recorded_verdict, now, rules) else now
 
     @property
     def flags(self) -> list[AnyRecorded]:
         """The review flags on the step if it is a grant, including closed ones."""
-        return [r for r, _ in self.member.award.reviews if r.facts.decided == self.step.position]
+        reviews = self.member.award.reviews
+        return [flag for flag, _ in reviews if flag.facts.decided == self.step.position]
 
     @property
     def unflagged_event(self) -> AnyRecorded | None:
@@ -220,19 +252,23 @@ class AwardGrounds:
         later = standing([r for r in card if r.position > since])
         file_events = [r for r in later if isinstance(r.facts, _FROM_FILES) and not r.corrects]
         file_events = [r for r in file_events if _moves_total(r, card)]
-        if not file_events or self.now is None:
+        if not file_events or self.current_verdict is None:
             return None
-        last_known = flags[-1].facts.after if flags else self.corrected or self.then
-        return file_events[-1] if self.now.points != last_known.points else None
+        last_known = (
+            flags[-1].facts.after if flags else self.total_correction or self.recorded_verdict
+        )
+        return file_events[-1] if self.current_verdict.points != last_known.points else None
 
     @cached_property
     def is_unmet(self) -> bool:
-        """Whether today's verdict forbids the award; a downgrade spoils no mere nomination."""
+        """Whether today's verdict forbids the award. A downgraded unit may still be nominated."""
         rules, level = self.member.rules, self.step.facts.level
-        if self.now is None or not contradicts(level, self.now, rules):
+        if self.current_verdict is None or not contradicts(level, self.current_verdict, rules):
             return False
         only_nominated = self.member.award.stages(level) == {"NOMINATED"}
-        return not (only_nominated and only_lowered(level, self.now, Wording.of(rules)))
+        return not (
+            only_nominated and is_merely_downgraded(level, self.current_verdict, Wording.of(rules))
+        )
 
     @property
     def has_lapsed(self) -> bool:
@@ -242,20 +278,22 @@ class AwardGrounds:
         cancelled, or the unit went on to another award that is not a title.
         """
         award, level, titles = self.member.award, self.step.facts.level, self.member.rules.titles
-        if not self.is_unmet or award.against_rules(level):
+        if not self.is_unmet or award.rule_breaking_positions(level):
             return False
         if award.status(level) not in {"NOMINATED", "PROPOSED"}:
-            return award.granted(level)
+            return award.is_granted(level)
         ladder = [r for r in award.verdict_events() if r.facts.level not in titles]
         return level in titles or ladder[-1] is self.step
 
     @property
-    def corrected(self) -> CorrectedTotal | None:
+    def total_correction(self) -> CorrectedTotal | None:
         """The right total if the step relied on a mistyped one; otherwise None."""
-        return corrected_total(self.then.points, self.step.stands_at, self.member.card_events)
+        return corrected_total(
+            self.recorded_verdict.points, self.step.stands_at, self.member.card_events
+        )
 
     @property
-    def moved_by(self) -> AwardReason | None:
+    def total_change_reason(self) -> AwardReason | None:
         """The reason why today's total differs from the one that the award relied on.
 
         That is the correction that produced today's total, or else the event that the current
@@ -263,14 +301,14 @@ class AwardGrounds:
         the totals are equal, or if there is no such event.
         """
         member = self.member
-        if member.score.figure == self.then.points:
+        if member.score.figure == self.recorded_verdict.points:
             return None
-        last = next(_giving_the_total(member.card_events), None)
+        last = next(_events_giving_total(member.card_events), None)
         if last and last.corrects and not last.makes_room:
             changes = "; ".join(last.corrects.changes) or "điểm được tính lại"
             says = f"{last.corrects.by.body} sửa sai, {changes}"
             return AwardReason(position=last.position, on=_entered_on(last), says=says)
-        if (scoring_event := member.scored) is None:
+        if (scoring_event := member.score_event) is None:
             return None
         return AwardReason(
             position=scoring_event.position, on=scoring_event.on, says=scoring_event.facts.words()

@@ -4,22 +4,20 @@ The quotas come first (B.III.2). For each cluster and award ("level") they show 
 annual guidance, how many units are nominated, proposed and granted, by how many the quota is
 exceeded, and whether units are tied for its last slot ("place"). Each unit's awards follow,
 with their procedural steps, their breaches ("contradictions"), and the eligibility verdict then
-and now.
+and now. Breaches are found by gathering an award's facts in an `AwardCase` for `contradictions`.
 
-The "cut" is the query's point in time, and a `Reckoning` is the journal as read at a cut. A
-step "went by" the points that it relied on. A "placing" is a cluster's allocation of slots by
-rank.
+The "cut" is the query's point in time, and a `Reckoning` is the journal as read at a cut;
+`@reckoned` memoises a function of it. A `...Told` class is a view in the result. A "placing" is a
+cluster's allocation of slots by rank. A unit is "lowered" if it is downgraded to a lesser award.
+An award that is `beside` is a title held in addition to the ranked awards.
 """
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import date
 from functools import partial
-from operator import attrgetter, not_
-from typing import Annotated, Literal
-
-from pydantic import Field
+from operator import attrgetter
 
 from ledger.aggregates.award import (
     Award,
@@ -36,304 +34,59 @@ from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.bilingual import join_messages
-from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import DocumentRef, Points, Value, viet_day
+from ledger.kernel.values import viet_day
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.cluster_result import (
     NO_CLUSTER,
     ClusterResult,
     MemberResult,
+    cluster_histories,
     cluster_result,
-    histories_of,
     result_among,
 )
-from ledger.projections.rosters import MemberPlace, last_clusters, places
-from ledger.projections.versions import mistaken
-from ledger.questions.answer import Answer, Moment, cut_view, documents_of, unknown_season
-from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason, CorrectedTotal
-from ledger.questions.awarding.lowering import lost_place, lowered_once
-from ledger.questions.awarding.nominations import (
+from ledger.projections.rosters import MemberPlace, last_clusters, season_members
+from ledger.projections.versions import mistaken_positions
+from ledger.questions.answer import Moment, cut_view, documents_of, unknown_season
+from ledger.questions.awarding.award_grounds import AwardGrounds, AwardReason
+from ledger.questions.awarding.award_views import (
+    LAPSED,
+    AwardRegister,
+    AwardTold,
+    AwardVerdict,
+    ContradictionTold,
+    GuidanceTold,
+    ItemTold,
+    QuotaTold,
+)
+from ledger.questions.awarding.downgrades import downgrade_slot_fault, without_double_downgrades
+from ledger.questions.awarding.ended_nominations import (
     came_too_late,
-    dropped_among,
     ended_by_event,
+    ended_nominations_among,
     is_passed_over,
     was_nominated,
 )
-from ledger.questions.awarding.place_views import ROUNDED_AWAY, outside_places
-from ledger.questions.awarding.recorded_steps import steps_in, unrecorded_step_codes
-from ledger.questions.inspecting.papers import PaperFate, fates, noted_in
+from ledger.questions.awarding.place_views import ROUNDED_AWAY, why_ranked_too_low
+from ledger.questions.awarding.recorded_steps import step_codes_in, unrecorded_step_codes
+from ledger.questions.inspecting.papers import document_changes_in, document_fates
 from ledger.questions.organising.council_size import faults_of_count, head_count
 from ledger.rulebook.awarding import (
     CONDITION,
     AwardCase,
     contradictions,
-    not_recorded,
-    steps_asked,
-    void_grounds,
+    steps_for_award,
 )
 from ledger.rulebook.placing import Placing, depends_on_cluster
-from ledger.rulebook.quota import TIES, over
+from ledger.rulebook.quota import TIES, excess_over_quota
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_award_files
 
-AwardStatus = Literal[
-    "PREPARED", "NOMINATED", "PROPOSED", "GRANTED", "REFUSED", "DEFERRED", "CANCELLED"
-]
-AWARD_STATUSES: dict[str, str] = {
-    "PREPARED": "đang chuẩn bị",
-    "NOMINATED": "được suy tôn",
-    "PROPOSED": "được đề nghị",
-    "GRANTED": "đã tặng",
-    "REFUSED": "không tặng",
-    "DEFERRED": "chưa xét",
-    "CANCELLED": "đã hủy",
-}
-name_codes(AwardStatus, AWARD_STATUSES)
-NO_LONGER_NOMINATED = "không còn được suy tôn"
-
-MENDED, LAPSED = "AGAINST_RULES_THEN", "AGAINST_RULES_NOW"
-"""Faults of awards whose conditions were unmet only at an earlier step, or only today."""
 _STEPS: dict[type, str] = {
     AwardNominated: "suy tôn",
     AwardProposed: "đề nghị",
     AwardDecided: "quyết định",
 }
-
-
-@dataclass(frozen=True, kw_only=True)
-class ContradictionTold:
-    """A step that contradicts a clause, with the events that show it."""
-
-    code: str
-    clause: str | None
-    says: str
-    positions: tuple[int, ...] = ()
-    serious: bool = True
-    """False for a step that the ledger has for no unit of the cluster: it may have been taken."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class AwardVerdict:
-    """The verdict of the rules on an award; one that a step recorded has its name, day, position.
-
-    `allowed` is the highest award that it allows. `void_at` are its grounds that are now void.
-    """
-
-    says: str
-    headline: str
-    allowed: str | None
-    against_rules: bool
-    step: str | None = None
-    on: date | None = None
-    position: int | None = None
-    void_at: tuple[int, ...] = ()
-
-
-@dataclass(frozen=True, kw_only=True)
-class AwardTold:
-    """One award of one unit: how far it is, its steps, and what contradicts the rules.
-
-    `decision` is the document of the last decision on it, also of one that refuses, defers or
-    cancels it, and `decided_on` the day of that decision.
-    `points` are those of the cut, in force since `points_on`; `points_then` those that the last
-    nomination, proposal or decision went by, on its day `points_then_on`. `moved_by` is the event
-    or correction that gave the present points, if they differ; `flagged` are those that ask for
-    another look at a granted award. `papers` says what became of documents that acts on this award
-    rest on. `granted_by`, `steps` and `beside` are what the regulation in force says of the award;
-    nobody grants one that it no longer has. `allowed` is what the last act's verdict allowed.
-    """
-
-    unit: str
-    cluster: str | None = None
-    level: str
-    status: str
-    authority: str | None = None
-    points: Points | None = None
-    proposed_by: tuple[str, ...] = ()
-    ballot_met: bool | None = None
-    cluster_ballot_met: bool | None = None
-    standards_met: bool | None = None
-    published_from: date | None = None
-    published_to: date | None = None
-    file: str | None = None
-    file_on: date | None = None
-    file_late: bool = False
-    within_quota: bool | None = None
-    review_flagged: bool = False
-    papers: tuple[PaperFate, ...] = ()
-    contradictions: tuple[ContradictionTold, ...] = ()
-    positions: tuple[int, ...] = ()
-    points_on: date | None = None
-    points_at: int | None = None
-    """The position of the event that gave the present points."""
-    status_at: int | None = None
-    """The position of the last nomination, proposal or decision."""
-    points_then: Points | None = None
-    points_then_on: date | None = None
-    moved_by: AwardReason | None = None
-    flagged: tuple[AwardReason, ...] = ()
-    decision: DocumentRef | None = None
-    decided_on: date | None = None
-    level_name: str = ""
-    granted_by: str | None = None
-    steps: tuple[str, ...] = ()
-    beside: bool = False
-    allowed: str | None = None
-    nominated: bool = False
-    """Whether its cluster nominated the unit for it, or for one that was lowered to it."""
-    verdict_then: AwardVerdict | None = None
-    """That of the last valid step against the rules; without one, that of the last step."""
-    verdict_now: AwardVerdict | None = None
-    """At the cut; None before the first step, and if the regulation no longer has the award."""
-    lapsed: ContradictionTold | None = None
-    """Set if every step kept the conditions, the award is still on, and today they are unmet."""
-    ballots: tuple[AwardReason, ...] = ()
-    """The council's ballots in order, each with its count and result; the last one holds."""
-    passed_over: bool = False
-    """Whether it is only nominated, and the council gave all its cluster's places to others."""
-    corrected: CorrectedTotal | None = None
-    """Set if `points_then` were mistyped, and corrected in place after the last step."""
-    dropped: str | None = None
-    """Why a mere nomination has ended. It waits for nothing, and later facts are no fault of it."""
-    remarks: tuple[str, ...] = ()
-    """What no paper confirms of a proposal or grant, though it breaks no rule."""
-    ended: str | None = None
-    """Why an award with the status `PREPARED` is no longer nominated, if it once was."""
-
-    @property
-    def status_name(self) -> str:
-        """The name of its status, in Vietnamese."""
-        return NO_LONGER_NOMINATED if self.ended else AWARD_STATUSES[self.status]
-
-    @property
-    def status_says(self) -> str:
-        """How far it has come, in Vietnamese."""
-        says = self.status_name
-        return f"{says}, dừng lại vì {self.dropped}" if self.dropped else says
-
-    @property
-    def allowed_now(self) -> str | None:
-        """The highest award that today's verdict on this one allows."""
-        return self.verdict_now.allowed if self.verdict_now else None
-
-    @property
-    def is_proposal(self) -> bool:
-        """Whether it was proposed or decided; pages count these, and no mere nomination."""
-        return bool(self.proposed_by or self.authority)
-
-    @property
-    def goes_upward(self) -> bool:
-        """Whether it is proposed to a higher authority, but not yet forwarded by the office."""
-        is_above = self.granted_by not in {None, "DISTRICT"}
-        return is_above and self.status == "PROPOSED" and "DISTRICT" not in self.proposed_by
-
-    @property
-    def points_moved(self) -> bool:
-        """Whether the unit's total today differs from one that the last step relied on."""
-        return self.points_then not in {None, self.points}
-
-    @property
-    def only_corrected(self) -> bool:
-        """Whether the points differ from those then only because a typing slip was corrected."""
-        return bool(self.corrected and self.corrected.points == self.points)
-
-    @property
-    def verdict_moved(self) -> bool:
-        """Whether the rules say something else today than at the step, apart from the points."""
-        earlier, now = self.verdict_then, self.verdict_now
-        return bool(
-            earlier and now and (earlier.headline, earlier.allowed) != (now.headline, now.allowed)
-        )
-
-    @property
-    def faults(self) -> tuple[ContradictionTold, ...]:
-        """The award's serious faults for display: `lapsed`, then its breaches with dates."""
-        serious_faults = (self.with_timing(fault) for fault in self.contradictions if fault.serious)
-        return (self.lapsed, *serious_faults) if self.lapsed else (*serious_faults,)
-
-    @property
-    def unrecorded(self) -> tuple[str, ...]:
-        """The codes of missing steps that may have been taken without being recorded."""
-        return tuple(fault.code for fault in self.contradictions if not fault.serious)
-
-    def with_timing(self, unmet: ContradictionTold) -> ContradictionTold:
-        """Add to a breach of conditions its date, and whether they are met today.
-
-        Other breaches are returned unchanged.
-        """
-        earlier, now = self.verdict_then, self.verdict_now
-        if not (unmet.code == "AGAINST_RULES" and earlier and earlier.on and now):
-            return unmet
-        today = "còn thiếu thông tin" if now.headline == "PENDING" else "đã đủ"
-        says = (
-            f"Khi {earlier.step} ngày {viet_day(earlier.on)} chưa đủ điều kiện, "
-            f"nay {'cũng chưa đủ' if now.against_rules else today}{void_grounds(earlier.void_at)}"
-        )
-        is_mended = not now.against_rules and now.headline != "PENDING"
-        return replace(unmet, code=MENDED if is_mended else unmet.code, says=says)
-
-
-@dataclass(frozen=True, kw_only=True)
-class QuotaTold:
-    """One level in one cluster; `quota` is None where guidance and regulation name none.
-
-    `nominated`, `proposed`, `granted` count units that came at least so far.
-    """
-
-    cluster: str
-    name: str = ""
-    level: str
-    quota: int | None = None
-    nominated: int = 0
-    proposed: int = 0
-    granted: int = 0
-    over: int = 0
-    tie: str = "NONE"
-    tie_says: str = ""
-    tied: tuple[str, ...] = ()
-    order: Annotated[tuple[str, ...], Field(exclude_if=not_)] = ()
-    """The tied units in the order that the council decided; empty if it decided none."""
-    told_apart_by: str | None = None
-    level_name: str = ""
-
-
-class ItemTold(Value):
-    """A document a file must hold."""
-
-    code: str
-    name: str
-
-
-class GuidanceTold(Value):
-    """The annual guidance in force."""
-
-    position: int
-    document: DocumentRef
-    dossier_deadline: date | None = None
-    dossier_items: tuple[ItemTold, ...] = ()
-
-
-class AwardRegister(Answer):
-    """The register of a season; `guidance` is None while the office has issued none.
-
-    `regulation` is the one in force on the day, `regulation_status` whether a document has it.
-    """
-
-    season: str
-    regulation: str
-    regulation_status: str
-    guidance: GuidanceTold | None = None
-    structure: tuple[QuotaTold, ...] = ()
-    awards: tuple[AwardTold, ...] = ()
-
-    @property
-    def unrecorded(self) -> dict[str, str]:
-        """One sentence for each cluster whose steps are not recorded."""
-        codes: dict[str, set[str]] = {}
-        for award in (award for award in self.awards if award.unrecorded):
-            codes.setdefault(award.cluster or award.unit, set()).update(award.unrecorded)
-        return {cluster: not_recorded(lacking) for cluster, lacking in codes.items()}
 
 
 Structure = Mapping[Level, tuple[QuotaTold, frozenset[str]]]
@@ -354,7 +107,7 @@ def register_in(ledger: Ledger, reckoning: Reckoning, point: AsOf, season: str) 
     day = reckoning.valid_on or ledger.today()
     if not (year := reckoning.state(Season, season)).version:
         raise unknown_season(ledger, season)
-    rules = ledger.regulations.of(year, day)
+    rules = ledger.regulations.for_season(year, day)
     structure, awards = quotas_and_awards(reckoning, season, rules.id)
     return AwardRegister(
         as_of=cut_view(point),
@@ -380,7 +133,11 @@ def quotas_and_awards(reckoning: Reckoning, season: str, regulation: str) -> Quo
     """Return the rows of the register: the quotas by cluster, and the awards by unit."""
     quota_clusters = (cluster for cluster, _ in reckoning.state(Guidance, season).quotas)
     clusters = sorted(
-        {*quota_clusters, *homes(reckoning, season).values(), *listed_units(reckoning, season)}
+        {
+            *quota_clusters,
+            *listing_cluster_by_unit(reckoning, season).values(),
+            *listed_units(reckoning, season),
+        }
     )
     parts = [_cluster_rows(reckoning, season, cluster, regulation) for cluster in clusters]
     awards = sorted((award for _, rows in parts for award in rows), key=attrgetter("unit"))
@@ -388,19 +145,19 @@ def quotas_and_awards(reckoning: Reckoning, season: str, regulation: str) -> Quo
 
 
 @reckoned
-def homes(reckoning: Reckoning, season: str) -> Mapping[str, str]:
+def listing_cluster_by_unit(reckoning: Reckoning, season: str) -> Mapping[str, str]:
     """Return the cluster under which each unit is listed: its current one, or else its last."""
     year = reckoning.state(Season, season)
     clusters = reckoning.states(Cluster).items()
     return last_clusters(
-        {c: places(state, year) for c, state in clusters if state.council == year.council}
+        {c: season_members(state, year) for c, state in clusters if state.council == year.council}
     )
 
 
 @reckoned
 def listed_units(reckoning: Reckoning, season: str) -> Mapping[str, list[str]]:
     """Return the units that have events on awards, by cluster or under `NO_CLUSTER`."""
-    cluster_by_unit = homes(reckoning, season)
+    cluster_by_unit = listing_cluster_by_unit(reckoning, season)
     units: dict[str, list[str]] = {}
     for stream in sorted(reckoning.streams(Award.stream_prefix(season))):
         unit = Award.part(stream, "unit")
@@ -430,31 +187,40 @@ def _cluster_rows(
     reckoning: Reckoning, season: str, cluster: str, regulation: str
 ) -> QuotasAndAwards:
     """Return the quota rows and the award rows of one cluster."""
-    result, placing = listed_result(reckoning, season, cluster, regulation), None
+    result = listed_result(reckoning, season, cluster, regulation)
+    placing = None
     rules = result.rules
     if cluster:
         units = {
             unit: _lowered_once(reckoning, cluster, member) for unit, member in result.units.items()
         }
         result = replace(result, units=units)
-    if rules.awards and depends_on_cluster(rules) and cluster in homes(reckoning, season).values():
+    if (
+        rules.awards
+        and depends_on_cluster(rules)
+        and cluster in listing_cluster_by_unit(reckoning, season).values()
+    ):
         placing = cluster_result(reckoning, season, cluster, rules).placing
     register = _ClusterRegister(reckoning, result, placing)
-    return tuple(quota for quota, _ in register.structure.values()), tuple(
+    quotas = tuple(quota for quota, _ in register.structure.values())
+    awards = tuple(
         register.award(member, level)
-        for member in result.staying
+        for member in result.current_members
         for level in rules.in_order(member.award.levels)
     )
+    return quotas, awards
 
 
 def _lowered_once(reckoning: Reckoning, cluster: str, member: MemberResult) -> MemberResult:
-    """Return a member with its verdicts repaired, if its steps downgraded it twice."""
-    if not (award := member.award).against:
+    """Return a member with its verdicts repaired, where an event wrongly downgraded it twice."""
+    if not (award := member.award).against:  # none of its events is marked as breaking the rules
         return member
     home = reckoning.state(Cluster, cluster)
-    members = places(home, reckoning.state(Season, member.season))
-    histories = partial(histories_of, reckoning, member.season, cluster, members)
-    return replace(member, award=lowered_once(award, home, histories, reckoning.regulations.by_id))
+    members = season_members(home, reckoning.state(Season, member.season))
+    histories = partial(cluster_histories, reckoning, member.season, cluster, members)
+    return replace(
+        member, award=without_double_downgrades(award, home, histories, reckoning.regulations.by_id)
+    )
 
 
 def award_remarks(
@@ -465,16 +231,19 @@ def award_remarks(
     if not rule or award.status(level) not in {"PROPOSED", "GRANTED"}:
         return
     names = {a.code: phrase(a.name) if rules.is_shipped else a.name for a in rules.awards}
-    if result.quotas and not (level in result.numbered or rule.beside):
+    if result.quotas and not (level in result.limited_awards or rule.beside):
+        # "The annual guidance gives no quota for this award."
         yield phrase(
             "{award} nằm ngoài hướng dẫn hằng năm: văn bản đó không nêu số lượng mức này",
             award=names[level],
         )
-    if placing and placing.awards[level].rounded_away:
+    if placing and placing.awards[level].rounded_away:  # the cluster's share is less than one slot
         yield join_messages(": ", [names[level], ROUNDED_AWAY])
-    higher = rules.award(award.judged_from(level) or level) or rule
-    is_confirmed = higher.code in {level, award.nominated_for, *result.numbered}
-    if not (is_confirmed or rule.lowered_only):
+    # If the unit was downgraded to `level`, it was evaluated for the award that it fell from.
+    higher = rules.award(award.evaluated_level(level) or level) or rule
+    is_confirmed = higher.code in {level, award.nominated_for, *result.limited_awards}
+    if not (is_confirmed or rule.lowered_only):  # `lowered_only`: meant for downgraded units
+        # "Counted as downgraded from that award; no document confirms that it had a slot there."
         yield phrase(
             "Tính là đã hạ mức từ {award}; sổ chưa có văn bản xác nhận suất đó",
             award=names[higher.code],
@@ -486,7 +255,10 @@ def register_row(
 ) -> AwardTold | None:
     """Return one row of the register; only the unit's cluster is worked out."""
     _, awards = _cluster_rows(
-        reckoning, season, homes(reckoning, season).get(unit, NO_CLUSTER), regulation
+        reckoning,
+        season,
+        listing_cluster_by_unit(reckoning, season).get(unit, NO_CLUSTER),
+        regulation,
     )
     return next((row for row in awards if (row.unit, row.level) == (unit, level)), None)
 
@@ -497,12 +269,12 @@ class _ClusterRegister:
     def __init__(
         self, reckoning: Reckoning, result: ClusterResult, placing: Placing | None
     ) -> None:
-        self._read, self._listed, self._placing = reckoning, result, placing
+        self._reckoning, self._result, self._placing = reckoning, result, placing
         self._rules = rules = result.rules
-        awards = [member.award for member in result.staying]
-        self._steps = steps_in(r for award in awards for r in award.past)
-        self._stored = reckoning.histories([award.stream for award in awards])
-        self._dropped = dropped_among(result, placing)
+        awards = [member.award for member in result.current_members]
+        self._steps = step_codes_in(r for award in awards for r in award.past)
+        self._histories = reckoning.histories([award.stream for award in awards])
+        self._drop_reasons = ended_nominations_among(result, placing)
         self._names = recorded_names(r for state in (result.guidance, *awards) for r in state.past)
         self._names |= {level: rules.award_label(level) for level in rules.rank}
         levels = {
@@ -517,29 +289,34 @@ class _ClusterRegister:
 
     def _quota(self, level: Level) -> tuple[QuotaTold, frozenset[str]]:
         """Return an award's quota row, and the units that are certainly within the quota."""
-        result, award = self._listed, self._rules.award(level)
-        count = Counter(stage for member in result.staying for stage in member.award.stages(level))
+        result, award = self._result, self._rules.award(level)
+        count = Counter(
+            stage for member in result.current_members for stage in member.award.stages(level)
+        )
         slots = self._placing.awards.get(level) if self._placing else None
         quota = slots.limit if slots else result.quotas.get(level)
         stages_by_unit = {
-            member.unit: self._stages_in_quota(member, level) for member in result.staying
+            member.unit: self._stages_in_quota(member, level) for member in result.current_members
         }
         stage_counts = Counter(stage for stages in stages_by_unit.values() for stage in stages)
-        in_quota = result.within(
+        in_quota = result.places_for_award(
             level, quota, without={unit for unit in stages_by_unit if not stages_by_unit[unit]}
         )
-        tie = slots if award and slots and award.by_place and in_quota.state == "NONE" else in_quota
+        goes_by_rank = award and award.by_place
+        candidates_tie = in_quota.state != "NONE"
+        # Show a tie among the candidates; failing that, any tie in the whole cluster's ranking.
+        tie = slots if goes_by_rank and slots and not candidates_tie else in_quota
         order = result.guidance.ties.get((result.cluster, level), ())
         row = QuotaTold(
             cluster=result.cluster,
-            name=self._read.state(Cluster, result.cluster).names.last,
+            name=self._reckoning.state(Cluster, result.cluster).names.last,
             level=level,
             level_name=self._names.get(level, level),
             quota=quota,
             nominated=count["NOMINATED"],
             proposed=count["PROPOSED"],
             granted=count["GRANTED"],
-            over=over(max(stage_counts.values(), default=0), quota),
+            over=excess_over_quota(max(stage_counts.values(), default=0), quota),
             tie=tie.state,
             tie_says=TIES[tie.state],
             tied=tie.tied,
@@ -549,55 +326,76 @@ class _ClusterRegister:
         return row, frozenset(in_quota.inside)
 
     def _stages_in_quota(self, member: MemberResult, level: Level) -> frozenset[str]:
-        is_dropped = (member.unit, level) in self._dropped
+        is_dropped = (member.unit, level) in self._drop_reasons
         return frozenset() if is_dropped else member.award.stages_in_quota(level)
 
     def award(self, member: MemberResult, level: Level) -> AwardTold:
         """Return the row of an award: its procedure, then its grounds, then its decision."""
         award, rules = member.award, self._rules
         quota, inside = self.structure.get(level, (None, frozenset()))
-        drop_reason = self._dropped.get((member.unit, level))
-        excess = quota.over if quota and self._stages_in_quota(member, level) else 0
-        # A dropped nomination is over the quota only if no place was left when it was made.
-        if drop_reason and quota and quota.quota is not None:
-            excess = int(came_too_late(award, level, self._listed, quota.quota))
-        case = case_of_award(award, level, self._listed.guidance, over=excess)
-        unknown = unrecorded_step_codes(self._steps, self._stored[award.stream], level)
-        case = case._replace(void=self._void_grounds(award, level), unrecorded=unknown)
-        if not case.nominated:
-            case = case._replace(was_nominated=was_nominated(award.past, level, rules))
-        passed_over = is_passed_over(award, level, self._listed, self._placing)
-        if self._placing and not drop_reason:
-            case = case._replace(outside=outside_places(self._placing, rules, member.unit, level))
-        if (cluster := self._listed.cluster) and not case.outside:
-            home = partial(cluster_result, self._read, member.season, cluster, rules)
-            case = case._replace(outside=lost_place(award, level, rules, home))
+        drop_reason = self._drop_reasons.get((member.unit, level))
+        case = self._case_to_check(member, level, quota)
+        passed_over = is_passed_over(award, level, self._result, self._placing)
+        case = case._replace(no_slot_reason=self._why_no_slot(member, level))
         documents = (d for r in award.past if r.facts.level == level for d in documents_of(r.facts))
         row = AwardTold(
             unit=member.unit,
-            cluster=self._listed.cluster or None,
+            cluster=self._result.cluster or None,
             level=level,
             level_name=self._names.get(level, level),
             status=award.status(level),
             points=member.score.figure,
             granted_by=rules.grantor(level) if level in rules.rank else None,
-            steps=steps_asked(rules, level),
+            steps=steps_for_award(rules, level),
             beside=level in rules.titles,
             passed_over=passed_over,
             dropped=drop_reason,
             ended=ended_by_event(award, level),
-            remarks=(*award_remarks(self._listed, award, level, self._placing),),
+            remarks=(*award_remarks(self._result, award, level, self._placing),),
             within_quota=member.unit in inside if quota and quota.quota is not None else None,
-            papers=fates(documents, noted_in(self._read)),
+            papers=document_fates(documents, document_changes_in(self._reckoning)),
             contradictions=tuple(
                 ContradictionTold(**fault._asdict()) for fault in contradictions(case, rules)
             ),
         )
-        if scoring_event := member.scored:
+        if scoring_event := member.score_event:
             row = replace(row, points_on=scoring_event.on, points_at=scoring_event.position)
         row = self._with_ballots(_with_procedure(row, award, case), award)
         row = _with_grounds(row, member, case)
         return _with_decision(row, award)
+
+    def _case_to_check(
+        self, member: MemberResult, level: Level, quota: QuotaTold | None
+    ) -> AwardCase:
+        """Gather the facts on a unit's award that `contradictions` checks, except its rank."""
+        award = member.award
+        excess = self._units_over_quota(member, level, quota) if quota else 0
+        case = case_of_award(award, level, self._result.guidance, over=excess)
+        # Steps of the procedure whose absence from the ledger proves nothing, and so is no breach.
+        unrecorded_steps = unrecorded_step_codes(self._steps, self._histories[award.stream], level)
+        case = case._replace(
+            voided_positions=self._void_grounds(award, level), unrecorded_steps=unrecorded_steps
+        )
+        if case.nominated:
+            return case
+        return case._replace(was_nominated=was_nominated(award.past, level, self._rules))
+
+    def _units_over_quota(self, member: MemberResult, level: Level, quota: QuotaTold) -> int:
+        """Return the excess over the quota to report on a unit's award; 0 if it is not to blame."""
+        if (member.unit, level) in self._drop_reasons and quota.quota is not None:
+            # A dropped nomination is over the quota only if no slot was left when it was made.
+            return int(came_too_late(member.award, level, self._result, quota.quota))
+        return quota.over if self._stages_in_quota(member, level) else 0
+
+    def _why_no_slot(self, member: MemberResult, level: Level) -> str | None:
+        """Return why a unit has no slot for an award, or for the one it was downgraded from."""
+        rules, reason = self._rules, None
+        if self._placing and (member.unit, level) not in self._drop_reasons:
+            reason = why_ranked_too_low(self._placing, rules, member.unit, level)
+        if reason or not (cluster := self._result.cluster):
+            return reason
+        load_cluster = partial(cluster_result, self._reckoning, member.season, cluster, rules)
+        return downgrade_slot_fault(member.award, level, rules, load_cluster)
 
     def _with_ballots(self, row: AwardTold, award: Award) -> AwardTold:
         """Return a row with the council's ballots, and what is wrong with the last one."""
@@ -606,7 +404,11 @@ class _ClusterRegister:
             if event.facts.level != row.level or not head_count(event):
                 continue
             facts = event.facts
-            faults = [ContradictionTold(**f._asdict()) for f in faults_of_count(self._read, event)]
+            faults = [
+                ContradictionTold(**fault._asdict())
+                for fault in faults_of_count(self._reckoning, event)
+            ]
+            # "Enough votes, but irregular", "passed" or "failed"; then the count.
             pass_text = "đủ phiếu nhưng chưa đúng quy định" if faults else "đạt"
             says = f"{pass_text if facts.met else 'không đạt'} ({facts.in_favour}/{facts.members})"
             ballots.append(AwardReason(position=event.position, on=event.on, says=says))
@@ -615,15 +417,21 @@ class _ClusterRegister:
     def _void_grounds(self, award: Award, level: Level) -> tuple[int, ...]:
         """Return the positions of mistaken events on which the rule-breaking steps relied."""
         verdicts = {r.position: r.facts.verdict for r in award.verdict_events(level)}
-        grounds = [p for step in award.against_rules(level) for p in verdicts[step].positions]
-        streams = sorted({r.stream for r in self._read.chosen(grounds)})
-        void_positions = set[int]().union(*map(mistaken, self._read.histories(streams).values()))
+        grounds = [
+            position
+            for step in award.rule_breaking_positions(level)
+            for position in verdicts[step].positions
+        ]
+        streams = sorted({r.stream for r in self._reckoning.events_at(grounds)})
+        void_positions = set[int]().union(
+            *map(mistaken_positions, self._reckoning.histories(streams).values())
+        )
         return tuple(position for position in grounds if position in void_positions)
 
 
 def _with_procedure(row: AwardTold, award: Award, case: AwardCase) -> AwardTold:
     """Return a row with its nomination, proposals, ballots, standards, publication and file."""
-    steps = award.procedure.of(row.level)
+    steps = award.procedure.steps_for(row.level)
     first, last, published_at = steps.published or (None, None, 0)
     filed_on, filed_at = (steps.file.on, steps.file.position) if steps.file else (None, 0)
     _, standards_at = steps.standards or (None, 0)
@@ -657,26 +465,28 @@ def _with_grounds(row: AwardTold, member: MemberResult, case: AwardCase) -> Awar
     grounds = AwardGrounds(member, last)
     shown_step = next((r for r in reversed(steps) if r.position in case.against_rules), last)
     step_verdict = _verdict(
-        shown_step.facts.verdict, shown_step.facts.said, against=shown_step.facts.against_rules
+        shown_step.facts.verdict,
+        shown_step.facts.display_names,
+        against=shown_step.facts.against_rules,
     )
     step = _STEPS[type(shown_step.facts)]
     return replace(
         row,
         status_at=last.position,
-        points_then=grounds.then.points,
+        points_then=grounds.recorded_verdict.points,
         points_then_on=last.on,
-        allowed=grounds.then.award,
-        moved_by=grounds.moved_by,
-        corrected=grounds.corrected,
+        allowed=grounds.recorded_verdict.award,
+        moved_by=grounds.total_change_reason,
+        corrected=grounds.total_correction,
         verdict_then=replace(
             step_verdict,
             step=step,
             on=shown_step.on,
             position=shown_step.position,
-            void_at=case.void,
+            void_at=case.voided_positions,
         ),
-        verdict_now=_verdict(grounds.now, Wording.of(rules), against=grounds.is_unmet)
-        if grounds.now
+        verdict_now=_verdict(grounds.current_verdict, Wording.of(rules), against=grounds.is_unmet)
+        if grounds.current_verdict
         else None,
         lapsed=_lapse_fault(last, rules) if grounds.has_lapsed and not row.dropped else None,
     )
@@ -697,7 +507,7 @@ def _with_decision(row: AwardTold, award: Award) -> AwardTold:
         positions=tuple(sorted({*row.positions, decision.position})),
         review_flagged=is_flagged,
         flagged=tuple(
-            AwardReason(position=flag.position, on=flag.on, says=flag.facts.why())
+            AwardReason(position=flag.position, on=flag.on, says=flag.facts.describe_change())
             for flag, closed_by in award.reviews
             if is_flagged and flag.facts.level == row.level and not closed_by
         ),
@@ -714,6 +524,7 @@ def _lapse_fault(last: AnyRecorded, rules: Regulation) -> ContradictionTold:
     return ContradictionTold(
         code=LAPSED,
         clause=rules.cite(CONDITION),
+        # "Since that step, the unit no longer meets the conditions."
         says=f"Sau khi {step} ngày {viet_day(last.on)}, đơn vị không còn đủ điều kiện",
         positions=(last.position,),
     )
@@ -721,26 +532,27 @@ def _lapse_fault(last: AnyRecorded, rules: Regulation) -> ContradictionTold:
 
 def case_of_award(award: Award, level: Level, guidance: Guidance, *, over: int = 0) -> AwardCase:
     """Return the facts about one award of a unit that the rules on awarding need."""
-    steps = award.procedure.of(level)
+    steps = award.procedure.steps_for(level)
+    # Each ballot, like `steps.standards`, is a pair: whether it was met, and its event's position.
     council, cluster = steps.ballots.get("COUNCIL"), steps.ballots.get("CLUSTER")
     is_lowered = award.lowered_to == level
     return AwardCase(
         level,
         nominated=award.is_nominated(level),
         proposed=any(code == level for _, code in award.proposals),
-        granted=award.granted(level),
-        against_rules=award.against_rules(level),
+        granted=award.is_granted(level),
+        against_rules=award.rule_breaking_positions(level),
         standards_met=steps.standards[0] if steps.standards else None,
         ballot_met=council[0] if council else None,
         published=steps.published is not None,
         asks_for_file=bool(guidance.items) or guidance.deadline is not None,
         file=steps.file.state if steps.file else None,
         file_late=steps.file is not None and steps.file.late,
-        over=over,
+        units_over_quota=over,
         lowered=is_lowered,
         proposed_higher=is_lowered and any(p == award.nominated_for for _, p in award.proposals),
-        proposed_too=frozenset(code for _, code in award.proposals),
-        granted_too=frozenset(filter(award.granted, award.decisions)),
+        proposed_awards=frozenset(code for _, code in award.proposals),
+        granted_awards=frozenset(filter(award.is_granted, award.decisions)),
         cluster_ballot_met=cluster[0] if cluster else None,
     )
 

@@ -67,7 +67,7 @@ class StatePair:
 
 
 def award_state(result: ClusterResult, unit: str) -> AwardState:
-    """Return a unit's state in a cluster's result. Pass `as_asked` to agree with the standings."""
+    """Return a unit's state in a cluster. Pass `result.as_requested` to match the standings."""
     if unit not in result.units:
         return AwardState(left=True)
     placing, recorded = result.placing, _recorded_state(result.units[unit])
@@ -79,7 +79,7 @@ def award_state(result: ClusterResult, unit: str) -> AwardState:
     share = allotment(placing, unit)
     meets, waits = _highest_met(contender) if share.rank else (None, False)
     titles = result.rules.in_order(result.rules.titles - contender.ladder.keys())
-    next_level = contender.above(contender.sure) if share.rank else None
+    next_level = contender.next_rung(contender.sure_rung) if share.rank else None
     return replace(
         recorded,
         is_partly_scored=bool(result.units[unit].score.lacking),
@@ -87,13 +87,13 @@ def award_state(result: ClusterResult, unit: str) -> AwardState:
         rank=share.rank,
         meets=meets,
         waits=waits,
-        titles=tuple(filter(placing.grounds[unit].admits, titles)) if share.rank else (),
+        titles=tuple(filter(placing.grounds[unit].qualifies_for, titles)) if share.rank else (),
         places=share.awards if has_numbers else None,
         tied=share.tied,
         grade=share.grade,
         unfounded=tuple(code for code in recorded.granted if not _is_founded(contender, code)),
         wanted=next_level,
-        misses=tuple(contender.misses(next_level)) if next_level else (),
+        misses=tuple(contender.all_obstacles(next_level)) if next_level else (),
     )
 
 
@@ -131,7 +131,8 @@ def _highest_met(contender: Contender) -> tuple[str | None, bool]:
     result = contender.result
     grounds = result.placing.grounds[contender.unit]
     for award in open_awards(result.rules, result.quotas):
-        if award.code in contender.ladder and grounds.admits(award.code):
+        if award.code in contender.ladder and grounds.qualifies_for(award.code):
+            # `at_best(…)[1]` is the award after any downgrade, if missing facts turn out well.
             met = award.code if award.at_discretion else grounds.at_best(award.code)[1]
             if met:
                 return met, grounds.verdict(award.code).headline == "PENDING"
@@ -142,13 +143,19 @@ def _is_founded(contender: Contender, code: str) -> bool:
     """Return whether the rules give a unit an award, a higher one, or leave it to discretion."""
     result, unit = contender.result, contender.unit
     placing, award = result.placing, result.rules.award(code)
-    reached_awards = (*placing.gives(unit), *placing.may_give(unit))
+    reached_awards = (*placing.awards_of(unit), *placing.tied_awards_of(unit))
     if award is None or code in reached_awards:  # another regulation's award cannot be judged
         return True
-    if code in contender.ladder and any(contender.covers(other, code) for other in reached_awards):
+    if code in contender.ladder and any(
+        contender.is_at_least(other, code) for other in reached_awards
+    ):
         return True
     grounds = placing.grounds[unit]
-    if code in result.numbered or not grounds.admits(code):
+    if code in result.limited_awards or not grounds.qualifies_for(code):
         return False
-    lowered_awards = (grounds.at_best(c)[1] for c in result.rules.requestable if grounds.admits(c))
+    lowered_awards = (
+        grounds.at_best(level)[1]
+        for level in result.rules.requestable
+        if grounds.qualifies_for(level)
+    )
     return award.at_discretion or code in lowered_awards

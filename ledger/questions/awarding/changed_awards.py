@@ -12,8 +12,14 @@ from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import Answer, EventTold, Moment, event_view
-from ledger.questions.awarding.award_register import AwardTold, award_register
-from ledger.questions.inspecting.event_list import ListedEvent, Sorting, Wanted, whole_list
+from ledger.questions.awarding.award_register import award_register
+from ledger.questions.awarding.award_views import AwardTold
+from ledger.questions.inspecting.event_list import (
+    EventListFilter,
+    ListedEvent,
+    Sorting,
+    whole_event_list,
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -38,7 +44,8 @@ def changed_awards(
     """Return the awards whose unit's total has changed since their last step.
 
     That step is the last nomination, proposal or decision; its event stores the total it relied
-    on. Raises Unknown if the season did not exist at the requested time.
+    on. Nominations that have ended are left out. Raises Unknown if the season did not exist at the
+    requested time.
     """
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     position = register.as_of.position
@@ -46,20 +53,22 @@ def changed_awards(
     for award in (award for award in register.awards if award.points_moved and not award.dropped):
         state = ledger.state(Award, season, award.unit, until=Cut(position, valid_on))
         act = ledger.journal.at(state.verdict_events(award.level)[-1].position)
-        changes = whole_list(
+        changes = whole_event_list(
             ledger,
             season,
-            Wanted(unit=award.unit, change="ANY"),
+            EventListFilter(unit=award.unit, change="ANY"),
             Sorting(descending=False),
             as_of=position,
             valid_on=valid_on,
         )
         versions = FactVersions(
-            ledger.journal.chosen([e.position for e in changes.events]), ledger.journal
+            ledger.journal.events_at([e.position for e in changes.events]), ledger.journal
         )
+        # A replayed copy of an event has a new position, so use the one at which it was typed.
+        # `stands_at` is the act's place in business order, which a correction does not move.
         entered_at = {
-            current: versions.last_typed_version(r).position
-            for current, r in versions.events.items()
+            current: versions.last_typed_version(event).position
+            for current, event in versions.events.items()
         }
         since = tuple(e for e in changes.events if entered_at[e.position] > act.stands_at)
         rows.append(ChangedAward(award=award, act=event_view(act), changes=since))

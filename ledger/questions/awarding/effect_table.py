@@ -66,16 +66,13 @@ def effect_table(
     cells = [side for states in sides for side in states]
     allowed_columns = [column for column in cells[0] if column not in hidden] if cells else []
     columns = tuple(column for column in allowed_columns if any(side[column] for side in cells))
-    rows = (
-        EffectRow(
-            pair.unit,
-            tuple(
-                tuple(dict.fromkeys(side[column] or _EMPTY.get(column, _NONE) for side in states))
-                for column in columns
-            ),
-        )
-        for pair, states in zip(pairs, sides, strict=True)
-    )
+    rows = []
+    for pair, states in zip(pairs, sides, strict=True):
+        row_cells = []
+        for column in columns:
+            texts = (side[column] or _EMPTY.get(column, _NONE) for side in states)
+            row_cells.append(tuple(dict.fromkeys(texts)))
+        rows.append(EffectRow(pair.unit, tuple(row_cells)))
     return EffectTable(columns, tuple(rows), any(pair.after.provisional for pair in pairs))
 
 
@@ -101,7 +98,9 @@ def _cells(state: AwardState, rules: Sequence[Regulation]) -> dict[str, str]:
     }
 
     def name(code: str | None, note: str = "") -> str:
-        label = names.get(code) or award_label(rules[0], code) if code else ""
+        if not code:
+            return ""
+        label = names.get(code) or award_label(rules[0], code)
         return phrase("{label} ({note})", label=label, note=note) if label and note else label
 
     highest = name(state.meets, phrase("chờ thông tin") if state.waits else "")

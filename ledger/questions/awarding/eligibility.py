@@ -16,41 +16,41 @@ from pydantic import Field
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.conduct import SHORTCOMINGS
-from ledger.aggregates.issued_regulation import REGULATIONS
+from ledger.aggregates.issued_regulation import REGULATION_STREAM_PREFIX
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
-from ledger.projections.cluster_result import result_around
+from ledger.projections.cluster_result import result_of_units_cluster
 from ledger.projections.eligibility import (
     KnownFacts,
     UnitCase,
-    case,
-    known_in_memory,
-    known_now,
-    own_streams,
+    build_unit_case,
+    fold_known_facts,
+    load_known_facts,
+    unit_eligibility_streams,
     verdicts,
 )
 from ledger.projections.rosters import departures, rosters
-from ledger.questions.answer import Answer, Moment, cut_view, nothing_about, season_at
+from ledger.questions.answer import Answer, Moment, cut_view, no_events_for_unit, season_at
 from ledger.questions.awarding import award_words
 from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
     conflicts_in,
     ground_conflicts,
 )
-from ledger.questions.awarding.party_basis import PartyBases
+from ledger.questions.awarding.party_basis import MissingRatingExplainer
 from ledger.questions.awarding.place_views import (
     GradeOfUnit,
     PlaceOfUnit,
     grade_of_unit,
-    outside_places,
     places_of_units,
     why_outside,
+    why_ranked_too_low,
 )
-from ledger.questions.disagreements.disputed import Referral, referrals
+from ledger.questions.disagreements.disputed_facts import Referral, referrals
 from ledger.questions.scoring.reprimands import double_effects
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import (
@@ -59,10 +59,10 @@ from ledger.rulebook.eligibility import (
     UnitGrounds,
     VerdictFinding,
     condition_name,
-    effect_of,
+    conditions_to_confirm,
+    describe_condition_effect,
+    downgrade_phrase,
     grade_of,
-    lowered_by,
-    to_confirm,
 )
 from ledger.rulebook.placing import Placing, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
@@ -174,9 +174,10 @@ def verdict_tone(verdict: VerdictTold, downgrade: Lowered | None = None) -> str:
     """
     if fits_lowered(verdict, downgrade):
         return "eligible"
-    outside = verdict.name and any(f.ground == _PLACE for f in verdict.findings)
-    less = verdict.award and not verdict.requested_met
-    return "lower" if outside or less else verdict.headline.lower()
+    is_custom_regulation = bool(verdict.name)
+    ranks_too_low = is_custom_regulation and any(f.ground == _PLACE for f in verdict.findings)
+    gets_lesser_award = verdict.award and not verdict.requested_met
+    return "lower" if ranks_too_low or gets_lesser_award else verdict.headline.lower()
 
 
 def verdict_words(verdict: VerdictTold, downgrade: Lowered | None = None) -> str:
@@ -186,12 +187,13 @@ def verdict_words(verdict: VerdictTold, downgrade: Lowered | None = None) -> str
     """
     headline = HEADLINES[verdict.headline].capitalize()
     if fits_lowered(verdict, downgrade):
-        return "Được xét mức này, không hạ thêm"
+        return "Được xét mức này, không hạ thêm"  # "Eligible for this award; no further downgrade"
     if verdict.says or verdict.award is None or verdict.requested_met:
         return verdict.says or headline
     award = award_words.AWARDS[verdict.award]
     if verdict.headline == "ELIGIBLE":
-        return f"Chưa đủ điều kiện; chỉ được xét {award}"
+        return f"Chưa đủ điều kiện; chỉ được xét {award}"  # "Conditions unmet; eligible only for"
+    # "[Conditions unmet;] down one level, to <award>". `merit` is the award before the downgrade.
     opening = "Chưa đủ điều kiện; hạ" if verdict.merit != verdict.requested else "Hạ"
     return f"{opening} một mức, còn {award}"
 
@@ -247,8 +249,8 @@ def eligibility(
     """
     facts_by_unit, context = _load_facts(ledger, season, [unit], as_of, valid_on)
     if unit not in facts_by_unit:
-        season_at(ledger, season, context.cut)
-        raise nothing_about(unit, season)
+        season_at(ledger, season, context.cut)  # raises if the season itself is unknown
+        raise no_events_for_unit(unit, season)
     return _build_eligibility(ledger, season, unit, facts_by_unit[unit], context)
 
 
@@ -295,8 +297,8 @@ def eligibilities_at(
 def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
     """Return whether the verdicts are `provisional` although the cluster's awards were granted.
 
-    They are then not called provisional; all that is said is that no verification is recorded.
-    This reads the cluster's awards, so it is no field of the answer. `UnitResult` has the field.
+    Callers then say that no verification of the scores is recorded, rather than "provisional".
+    This reads the cluster's awards, so it is a field of `UnitResult` but not of `Eligibility`.
     """
     if not any(verdict.provisional for verdict in answer.verdicts):
         return False
@@ -307,7 +309,7 @@ def is_unverified(ledger: Ledger, answer: Eligibility) -> bool:
     awards = (
         reckoning.state(Award, answer.season, unit) for unit, left_on in members if not left_on
     )
-    return any(award.granted(level) for award in awards for level in award.decisions)
+    return any(award.is_granted(level) for award in awards for level in award.decisions)
 
 
 def _load_facts(
@@ -319,31 +321,35 @@ def _load_facts(
     from events. Folding the present too would be many times slower (ADR 3). That is done only while
     the ledger is flagged by an integrity check, because stored rows may then be forged or missing.
     """
-    if as_of is None and valid_on is None and not ledger.checked.verdicts.read().code:
+    is_present = as_of is None and valid_on is None
+    # `verdicts` here is the result of the integrity checks; its `code` is None if all is well.
+    if is_present and not ledger.checked.verdicts.read().code:
         with ledger.glancing() as connection:
-            now = known_now(connection, season, units)
-        ledger.kept.expect_complete(mark=now.deletion_mark)
-        context = _SeasonContext(ledger, season, AsOf(now.position, now.recorded_at), None)
+            now = load_known_facts(connection, season, units)
+        ledger.cache.expect_complete(mark=now.deletion_mark)
+        context = _SeasonContext(ledger, season, AsOf(now.position, now.recorded_at), valid_on=None)
+        # Preset the lazy parts that the read model shows to be empty, so they are never loaded.
         if not now.is_disputed:
-            context.referrals = {}  # avoids reading all of the season's disputes
+            context.referrals = {}
         if not now.may_have_left:
             context.departures = {}
-        return now.known, context
-    ledger.kept.expect_complete()
+        return now.facts_by_unit, context
+    ledger.cache.expect_complete()
     cut, point = ledger.cut(as_of, valid_on)
-    streams = {unit: own_streams(season, unit) for unit in units}
+    streams = {unit: unit_eligibility_streams(season, unit) for unit in units}
     histories = ledger.journal.histories(sorted(set[str]().union(*streams.values())), cut)
     ratings = ledger.journal.below(PartyRating.stream_prefix(season), until=cut)
     for stream, history in ratings.items():
-        for unit in streams.keys() & {unit for event in history for unit in event.facts.concerns()}:
+        rated_units = {unit for event in history for unit in event.facts.concerns()}
+        for unit in streams.keys() & rated_units:
             streams[unit].append(stream)
     histories |= ratings
     facts_by_unit = {}
     for unit, unit_streams in streams.items():
-        if facts := known_in_memory({s: histories[s] for s in unit_streams}, season, unit):
+        if facts := fold_known_facts({s: histories[s] for s in unit_streams}, season, unit):
             facts_by_unit[unit] = facts
     context = _SeasonContext(ledger, season, point, valid_on)
-    context.conflicts = conflicts_in(context.read(), season, facts_by_unit)
+    context.conflicts = conflicts_in(context.reckoning(), season, facts_by_unit)
     return facts_by_unit, context
 
 
@@ -352,33 +358,37 @@ class _SeasonContext:
 
     def __init__(self, ledger: Ledger, season: str, point: AsOf, valid_on: date | None) -> None:
         self._ledger, self._season = ledger, season
-        self.at, self.cut = point, Cut(point.position, valid_on)
-        self._read: Reckoning | None = None
+        self.as_of, self.cut = point, Cut(point.position, valid_on)
+        self._reckoning: Reckoning | None = None
         self.conflicts: Mapping[str, tuple[GroundConflict, ...]] = {}
         """Conflicts by unit. Set only for data folded from events, which has no conflict marks."""
 
     @cached_property
-    def bases(self) -> PartyBases:
-        return PartyBases(self._ledger, self._season, self.cut)
+    def party_bases(self) -> MissingRatingExplainer:
+        return MissingRatingExplainer(self._ledger, self._season, self.cut)
 
-    def read(self) -> Reckoning:
-        self._read = self._read or self._ledger.reckoning(self.cut)
-        return self._read
+    def reckoning(self) -> Reckoning:
+        self._reckoning = self._reckoning or self._ledger.reckoning(self.cut)
+        return self._reckoning
 
     @cached_property
     def referrals(self) -> Mapping[str, tuple[Referral, ...]]:
-        return referrals(self.read(), self._season)
+        return referrals(self.reckoning(), self._season)
 
     @cached_property
     def departures(self) -> Mapping[str, date]:
-        return departures(self.read(), self._season)
+        return departures(self.reckoning(), self._season)
 
     @cached_property
     def successors(self) -> Mapping[str, Regulation]:
         stream = Season.stream_id(self._season)
-        histories = self._ledger.journal.below(REGULATIONS, stream, until=self.cut)
+        histories = self._ledger.journal.below(REGULATION_STREAM_PREFIX, stream, until=self.cut)
         council = Season.folded(stream, histories.get(stream, ())).council
-        issuances = {s: past for s, past in histories.items() if s.startswith(REGULATIONS)}
+        issuances = {
+            stream_id: past
+            for stream_id, past in histories.items()
+            if stream_id.startswith(REGULATION_STREAM_PREFIX)
+        }
         return self._ledger.regulations.successors(issuances, council)
 
 
@@ -387,17 +397,16 @@ def _build_eligibility(
 ) -> Eligibility:
     """Apply the regulation to a unit's loaded data, and build its full eligibility result."""
     cut = context.cut
-    unit_case = case(known_facts, cut.valid_on)
+    unit_case = build_unit_case(known_facts, cut.valid_on)
     rules = ledger.regulations.by_id(unit_case.regulation)
     unit_verdicts = tuple(verdicts(unit_case, rules))
     cost = _double_deductions(ledger, season, unit, unit_verdicts, cut)
     placing = successor = None
     confirmations: tuple[ConfirmationView, ...] = ()
-    if not rules.is_shipped:
-        if depends_on_cluster(rules) and (
-            result := result_around(context.read(), season, unit, rules)
-        ):
-            placing = result.placing
+    if not rules.is_shipped:  # a custom regulation
+        if depends_on_cluster(rules):
+            result = result_of_units_cluster(context.reckoning(), season, unit, rules)
+            placing = result.placing if result else None
         successor = context.successors.get(rules.id)
         confirmations = _confirmations(unit_case.facts, rules)
     lacks_rating = rules.party_levels and not unit_case.facts.party_rating
@@ -407,15 +416,15 @@ def _build_eligibility(
         grade = grade_of_unit(grade_verdict, unit_case.facts, rules, placing)
         grade_findings = _finding_views(grade_verdict.findings, None)
     return Eligibility(
-        as_of=cut_view(context.at),
+        as_of=cut_view(context.as_of),
         valid_on=cut.valid_on,
         season=season,
         unit=unit,
         points=unit_case.facts.points,
         layer=unit_case.layer,
-        lacking=unit_case.lacking,
+        lacking=unit_case.unscored_count,
         party_rating=unit_case.facts.party_rating,
-        party_basis=context.bases.of(unit, rules) if lacks_rating else None,
+        party_basis=context.party_bases.explain(unit, rules) if lacks_rating else None,
         regulation=unit_case.regulation,
         regulation_since=unit_case.since,
         regulation_status=status_on(rules, unit_case.day, successor),
@@ -433,7 +442,7 @@ def _build_eligibility(
         referred=context.referrals.get(unit, ()),
         conflicts=context.conflicts[unit]
         if context.conflicts
-        else ground_conflicts(context.read, season, unit, known_facts),
+        else ground_conflicts(context.reckoning, season, unit, known_facts),
         left_on=context.departures.get(unit),
     )
 
@@ -446,11 +455,11 @@ def _confirmations(facts: Facts, rules: Regulation) -> tuple[ConfirmationView, .
             name=condition_name(condition),
             clause=condition.clause,
             text=rules.clause(condition.clause).text,
-            effect=effect_of(condition, rules),
+            effect=describe_condition_effect(condition, rules),
             applies=answer.applies if (answer := answers.get(condition.code)) else None,
             positions=answer.positions if answer else (),
         )
-        for condition in to_confirm(rules)
+        for condition in conditions_to_confirm(rules)
     )
 
 
@@ -464,36 +473,34 @@ def _under_previous(
     if unit_case.previous is None or unit_case.since is None:
         return None
     since = unit_case.previous.since
-    before, rules = map(
-        ledger.regulations.by_id, (unit_case.previous.regulation, unit_case.regulation)
-    )
-    differ = [
+    before = ledger.regulations.by_id(unit_case.previous.regulation)
+    rules = ledger.regulations.by_id(unit_case.regulation)
+    # A verdict carries its regulation's id, which must not count as a difference.
+    differing_verdicts = [
         (award_code, former_verdict)
         for award_code, former_verdict in verdicts(unit_case, before)
         if (award_code, former_verdict._replace(regulation=rules.id)) not in now
     ]
     former_grade = grade_of(unit_case.facts, before) if before.grades else None
-    if (
-        former_grade
-        and rules.grades
-        and former_grade.grade == grade_of(unit_case.facts, rules).grade
-    ):
-        former_grade = None
-    if not (differ or former_grade):
+    if former_grade and rules.grades:
+        is_unchanged = former_grade.grade == grade_of(unit_case.facts, rules).grade
+        former_grade = None if is_unchanged else former_grade
+    if not (differing_verdicts or former_grade):
         return None
-    are_shipped = before.is_shipped and rules.is_shipped
-    former, present = (
-        f"quy định {edition.id}" if are_shipped else edition.known_beside(other)
-        for edition, other in ((before, rules), (rules, before))
-    )
+    if before.is_shipped and rules.is_shipped:
+        former, present = f"quy định {before.id}", f"quy định {rules.id}"
+    else:
+        former = before.name_distinct_from(rules)
+        present = rules.name_distinct_from(before)
     return UnderPrevious(
         regulation=before.id,
         since=since,
+        # "<present> applies since <day>; before, <former> applied and gave another result."
         says=f"Áp dụng {present} từ ngày {viet_day(unit_case.since)}; trước đó, từ ngày "
         f"{viet_day(since)}, áp dụng {former} và kết quả xét theo quy định đó là khác",
         verdicts=tuple(
-            verdict_view(award_code, former_verdict, None, before)
-            for award_code, former_verdict in differ
+            verdict_view(award_code, former_verdict, rules=before)
+            for award_code, former_verdict in differing_verdicts
         ),
         grade=grade_of_unit(former_grade, unit_case.facts._replace(grade=None), before)
         if former_grade
@@ -518,7 +525,7 @@ def verdict_views(
     for code, verdict in unit_verdicts:
         view = verdict_view(code, verdict, cost, rules, grounds)
         award = rules.award(code)
-        if award and grounds.admits(code) and outside_places(placing, rules, unit, code):
+        if award and grounds.qualifies_for(code) and why_ranked_too_low(placing, rules, unit, code):
             hint = EligibilityFinding(
                 rule=None,
                 clause=award.clause,
@@ -579,9 +586,10 @@ def _describe_verdict(award_code: str, verdict: CaseVerdict, rules: Regulation) 
     award = rules.award(verdict.award) if verdict.award else None
     by_place = ", theo thứ hạng" if award and award.by_place else ""
     if verdict.headline == "DOWNGRADED":
-        far, left = _how_far(verdict, rules), f"còn {award.name}" if award else "không còn mức nào"
-        far = far.capitalize() if verdict.merit == award_code else f"Chưa đủ điều kiện; {far}"
-        return f"{far}, {left}{by_place}"
+        drop = _describe_downgrade(verdict, rules)
+        opening = drop.capitalize() if verdict.merit == award_code else f"Chưa đủ điều kiện; {drop}"
+        remainder = f"còn {award.name}" if award else "không còn mức nào"
+        return f"{opening}, {remainder}{by_place}"
     if award is None:
         return HEADLINES[verdict.headline].capitalize()
     if verdict.requested_met:
@@ -589,12 +597,12 @@ def _describe_verdict(award_code: str, verdict: CaseVerdict, rules: Regulation) 
     return f"Chưa đủ điều kiện; chỉ được xét {award.name}{by_place}"
 
 
-def _how_far(verdict: CaseVerdict, rules: Regulation) -> str:
+def _describe_downgrade(verdict: CaseVerdict, rules: Regulation) -> str:
     """Return a Vietnamese phrase for the number of award levels by which a verdict downgrades."""
     if verdict.merit is None or verdict.award is None:
         return "hạ mức"
     between = rules.awards[rules.rank[verdict.merit] : rules.rank[verdict.award]]
-    return lowered_by(sum(not award.beside for award in between))
+    return downgrade_phrase(sum(not award.beside for award in between))
 
 
 def _finding_views(
@@ -666,7 +674,9 @@ def _nomination_downgrade(
         nominated=first,
         award=verdict.award,
         clause=next(f.clause for f in verdict.findings if f.effect == "LOWERS"),
-        says=f"Được suy tôn {higher}; xét điều kiện, {_how_far(verdict, rules)} còn {lower}: "
+        # "Nominated for <higher>, downgraded to <lower>, which may be granted as it is."
+        says=f"Được suy tôn {higher}; xét điều kiện, "
+        f"{_describe_downgrade(verdict, rules)} còn {lower}: "
         f"đề nghị, tặng {lower} là đúng quy định, không hạ thêm lần nữa",
         fitting=tuple(award.code for award in rules.awards[rules.rank[verdict.award] :]),
     )

@@ -1,4 +1,8 @@
-"""Query: the grades (xếp loại) of a cluster's units, as the rules give them and as decided."""
+"""Query: the grades (xếp loại) of a cluster's units, as the rules give them and as decided.
+
+A grade is a unit's year-end classification. Grades may have quotas, so they come from the
+"placing", the computed ranking and allocation of the whole cluster.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -10,7 +14,7 @@ from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.journal import Cut
 from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import OF_A_UNIT
+from ledger.projections.cluster_result import UNIT_AGGREGATES
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_grounds import facts_after
 from ledger.questions.awarding.placing import placing_of
@@ -65,7 +69,7 @@ def cluster_grades(
     if decided_on:
         reckoning = ledger.reckoning(cut)
         histories = reckoning.histories(
-            [kind.stream_id(season, u) for u in units for kind in OF_A_UNIT]
+            [kind.stream_id(season, u) for u in units for kind in UNIT_AGGREGATES]
         )
         histories |= reckoning.below(PartyRating.stream_prefix(season))
         later = [r for unit in units for r in facts_after(histories, unit, decided_on)]

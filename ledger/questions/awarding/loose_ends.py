@@ -18,7 +18,7 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     ScoreVerified,
 )
-from ledger.aggregates.scorecard.movements import is_early
+from ledger.aggregates.scorecard.movements import is_early_decision
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import STREAMS, AnyRecorded
 from ledger.kernel.refusals import Unknown
@@ -28,13 +28,13 @@ from ledger.questions.answer import Moment
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.disagreements.dispute_list import dispute_rows
 from ledger.questions.organising.directory import NamesView
+from ledger.questions.owed.debt_types import Debt
 from ledger.questions.owed.debts import debts
-from ledger.questions.owed.terms import Debt
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands, reprimands_in
-from ledger.questions.supposing.foreseen import before_and_after
+from ledger.questions.supposing.previews import before_and_after
 
-_SETTLING = (
+_FINALISING_EVENTS = (
     ReviewCompleted, ScoresAgreed, ScoreVerified, CouncilScoreDetermined, GradeDecided,
     AwardNominated, AwardBallotRecorded, AwardProposed, AwardDecided,
 )  # fmt: skip
@@ -55,10 +55,12 @@ def loose_ends(
 ) -> list[LooseEnd]:
     """Return what may still move the points of a season's units, the reprimands first."""
     papers = reprimands(ledger, season, as_of=as_of, valid_on=valid_on).papers
-    return _ends(ledger, ledger.reckoning(ledger.cut(as_of, valid_on)[0]), season, papers)
+    return _collect_loose_ends(
+        ledger, ledger.reckoning(ledger.cut(as_of, valid_on)[0]), season, papers
+    )
 
 
-def _ends(
+def _collect_loose_ends(
     ledger: Ledger, reckoning: Reckoning, season: str, papers: Sequence[ReprimandTold]
 ) -> list[LooseEnd]:
     ends = []
@@ -79,23 +81,24 @@ def _ends(
     return [*dict.fromkeys(ends), *(LooseEnd(d.unit, d.code, d.says, d) for d in open_debts)]
 
 
-def left_open(ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView) -> Iterator[str]:
+def loose_end_warnings(
+    ledger: Ledger, events: Sequence[AnyRecorded], names: NamesView
+) -> Iterator[str]:
     """Yield warnings on unfinished business, for previewed events that finalise units' results."""
     units_by_season: dict[str, dict[str, None]] = {}
     for event in events:
-        if isinstance(event.facts, _SETTLING) and not is_early(event.facts):
+        if isinstance(event.facts, _FINALISING_EVENTS) and not is_early_decision(event.facts):
             kind = STREAMS[kind_of(event.stream)]
             season, unit = kind.part(event.stream, "season"), kind.part(event.stream, "unit")
             units_by_season.setdefault(season, {})[unit] = None
     for season, units in units_by_season.items():
         _, after = before_and_after(ledger, events)
         papers = reprimands_in(after, season, units)
-        for end in _ends(ledger, after, season, papers):
+        for end in _collect_loose_ends(ledger, after, season, papers):
             if end.unit in units and end.code != "MOVED_AFTER_AWARD":  # the preview has the flags
                 yield f"{names.get(end.unit, end.unit)}: {end.says}"
-        if unrated_names := [
-            names.get(unit, unit) for unit in _units_awaiting_rating(ledger, season, units)
-        ]:
+        unrated_units = _units_awaiting_rating(ledger, season, units)
+        if unrated_names := [names.get(unit, unit) for unit in unrated_units]:
             yield f"{', '.join(unrated_names)}: chưa có xếp loại tổ chức đảng để xét khen thưởng"
 
 

@@ -1,15 +1,18 @@
-"""The documents (papers) without which a unit would get more than it does.
+"""Find the documents ("papers") that cost a unit a higher award or grade.
 
 Such a document is a deduction from the unit's own points, a rival's raise or revised fact, or a
-decision on quotas or ties. Its `claim` is conditional, and equals the what-if without it. If no
-document suffices alone, a set from which none can be spared is claimed together.
+decision on quotas or ties. Each candidate is tested by a "what-if": the result of the unit's
+cluster, recomputed without the document's events. For example, a unit is 3 points short of the
+last award slot ("place"), and without a 5-point deduction it would have that slot. The resulting
+`CauseClaim` is conditional, and states exactly that what-if. If no document suffices alone, a set
+from which none can be spared is claimed together.
 
 Only the valid events, their effective dates and the corrections of self-scores are read, and never
 what the ledger knew at some moment. So the order of data entry changes nothing.
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from itertools import chain
@@ -19,35 +22,35 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
 from ledger.aggregates.scorecard import ReprimandApplied, Scorecard, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import keeps_stated, moves_by_amount
-from ledger.aggregates.scorecard.statement import statement
+from ledger.aggregates.scorecard.movements import is_self_score_restatement, moves_by_amount
+from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet
-from ledger.projections.cluster_result import ClusterResult, cluster_result, histories_of
+from ledger.projections.cluster_result import ClusterResult, cluster_histories, cluster_result
 from ledger.projections.history import units_of
 from ledger.projections.versions import is_correction
 from ledger.questions.answer import documents_of
 from ledger.questions.awarding.award_state import StatePair, award_state
-from ledger.questions.awarding.deciding_acts import CauseClaim, cause_claim, causes_among
 from ledger.questions.awarding.obstacles import Contender, Obstacle
-from ledger.questions.inspecting.corrected import first_acts
+from ledger.questions.awarding.outcome_causes import CauseClaim, cause_claim, causes_among
+from ledger.questions.inspecting.corrections import original_entry_key
 
 
 class CostlyPaper(NamedTuple):
     """What one document changed for one unit; `unit` is None if it is about quotas or ties.
 
     `points` is its net change of that unit's points, and zero for a change of another fact.
-    `later` are the positions of later events that set the same criteria, and reversed only part
-    of the change. `says` describes a correction, whose `events` are only its error
+    `later_positions` are the positions of later events that set the same criteria, and reversed
+    only part of the change. `says` describes a correction, whose `events` are only its error
     declarations.
     """
 
     unit: str | None
     events: tuple[AnyRecorded, ...]
     points: Decimal = Decimal(0)
-    later: frozenset[int] = frozenset()
+    later_positions: frozenset[int] = frozenset()
     says: str = ""
 
     @property
@@ -59,13 +62,16 @@ class CostlyPaper(NamedTuple):
 def costly_papers(
     reckoning: Reckoning, season: str, cluster: str, unit: str, obstacles: Sequence[Obstacle]
 ) -> list[tuple[CostlyPaper, CauseClaim]]:
-    """Return each paper without which the unit would get more, and what it would then have."""
-    now = Contender(cluster_result(reckoning, season, cluster).as_asked, unit)
+    """Return each paper without which the unit would get more, and what it would then have.
+
+    The list is empty unless the unit lacks points or a slot, or is in an open tie.
+    """
+    now = Contender(cluster_result(reckoning, season, cluster).as_requested, unit)
     ranks = now.placing.ranks
     lacks_place = any(
         obstacle.kind == "POINTS" or obstacle.fact == "quota" for obstacle in obstacles
     )
-    if unit not in ranks or not (lacks_place or now.placing.may_give(unit)):
+    if unit not in ranks or not (lacks_place or now.placing.tied_awards_of(unit)):
         return []
     from ledger.questions.supposing.effect import effect  # noqa: PLC0415 — `explain` seldom needs it
 
@@ -76,7 +82,7 @@ def costly_papers(
         # partly reversed. So if need be, try again without those later events too.
         paper_positions = [paper.positions for paper in papers]
         omissions = frozenset(chain(*paper_positions))
-        trims = frozenset(chain(*(paper.later for paper in papers))) - omissions
+        trims = frozenset(chain(*(paper.later_positions for paper in papers))) - omissions
         for later in dict.fromkeys((frozenset[int](), trims)):
             what_if = effect(reckoning, season, cluster, omissions | later, ()).after
             if is_gain(what_if):
@@ -89,23 +95,31 @@ def costly_papers(
             return False
         if (gets_more := _gets_more(now, Contender(what_if, unit))) or not what_if.ceilings:
             return gets_more
-        # An award may have lapsed only because this unit fell below its threshold. Today's ceilings
-        # then give nobody that place, so the claim shows only that it would meet the conditions.
+        # `ceilings` leave empty the slots that nobody requested. That may be only because this unit
+        # fell below the award's threshold, so try without them. The claim then shows only that the
+        # unit would meet the conditions.
         points = what_if.placing.grounds[unit].facts.points or 0
         without_ceilings = replace(what_if, ceilings={})
         is_reached = threshold is not None and points >= threshold
         return is_reached and _gets_more(now, Contender(without_ceilings, unit))
 
     rivals = {other for other, rank in ranks.items() if rank <= ranks[unit] and other != unit}
-    rivals = rivals if now.result.is_placed else set()
+    if not now.result.needs_placing:  # no award or grade depends on other units
+        rivals = set()
     all_papers = _papers(reckoning, season, cluster)
-    harms = [p for p in all_papers if (p.points < 0 if p.unit == unit else p.points > 0)]
-    harms = [paper for paper in harms if paper.unit == unit or paper.unit in rivals]
+    harms = [paper for paper in all_papers if _costs_ground(paper, unit, rivals)]
     facts = [paper for paper in all_papers if not paper.points and paper.unit in {None, *rivals}]
     # A fact may as well have helped the unit, so facts are tried only one by one.
     causes: list[Sequence[CostlyPaper]] = [[paper] for paper in facts if claim([paper])]
     causes += causes_among(harms, lambda papers: bool(claim(papers)), only_singly=bool(causes))
     return [(paper, cause) for papers in causes if (cause := claim(papers)) for paper in papers]
+
+
+def _costs_ground(paper: CostlyPaper, unit: str, rivals: set[str]) -> bool:
+    """Return whether a paper lowered the unit's points, or raised those of a rival."""
+    if paper.unit == unit:
+        return paper.points < 0
+    return paper.points > 0 and paper.unit in rivals
 
 
 def _gets_more(now: Contender, what_if: Contender) -> bool:
@@ -116,11 +130,15 @@ def _gets_more(now: Contender, what_if: Contender) -> bool:
     unit, ladder = now.unit, [*now.ladder]
 
     def reach(contender: Contender) -> tuple[int, bool]:
-        """Return the index of the unit's highest rung, and whether it is only tied for it."""
-        ties = ((ladder.index(c), True) for c in contender.placing.may_give(unit) if c in ladder)
-        return min(
-            [(ladder.index(sure) if (sure := contender.sure) else len(ladder), False), *ties]
+        """Return the ladder index of the unit's best award (0 is the top), and if it only ties."""
+        ties = (
+            (ladder.index(award), True)
+            for award in contender.placing.tied_awards_of(unit)
+            if award in ladder
         )
+        sure_rung = contender.sure_rung
+        sure_index = ladder.index(sure_rung) if sure_rung else len(ladder)
+        return min([(sure_index, False), *ties])
 
     index, is_tied = reach(what_if)
     holds_more = {*ladder[:index]} & {*now.result.units[unit].entrant.facts.holds}
@@ -129,12 +147,12 @@ def _gets_more(now: Contender, what_if: Contender) -> bool:
 
 @reckoned
 def _papers(reckoning: Reckoning, season: str, cluster: str) -> Sequence[CostlyPaper]:
-    """Return by day the valid papers that changed a member's points, or revised a fact."""
+    """Return in date order the papers that changed points, a fact, a quota or a tie."""
     result = cluster_result(reckoning, season, cluster)
     papers: list[CostlyPaper] = []
-    for member in result.staying:
+    for member in result.current_members:
         papers += _changes_of_points(member.unit, member.card_events)
-    for stream, history in histories_of(reckoning, season, cluster, result.members).items():
+    for stream, history in cluster_histories(reckoning, season, cluster, result.members).items():
         if Scorecard.owns(stream):
             papers += _corrections_of_self_score(Scorecard.part(stream, "unit"), history)
         if any(kind.owns(stream) for kind in (Scorecard, Award, UnitGrade, Season)):
@@ -153,27 +171,40 @@ def _changes_of_points(unit: str, card: Sequence[AnyRecorded]) -> Iterator[Costl
     """Yield the changes on a scorecard; those of one command and one basis are one paper."""
     events: dict[object, dict[int, AnyRecorded]] = defaultdict(dict)
     points: dict[object, Decimal] = defaultdict(Decimal)
+    # `statement` itemises the total like a bank statement. Keep the rows that are real changes.
     rows = [row for row in statement(card) if row.amount and row.kind not in {"FIRST", "REMAINDER"}]
-    rows = [row for row in rows if not keeps_stated(row.event.facts)]
-    entry_of = first_acts(card)
+    rows = [row for row in rows if not is_self_score_restatement(row.event.facts)]
+    entry_of = original_entry_key(card)
     for row in rows:
         event, facts = row.event, row.event.facts
         reprimand = facts.reprimand_code if type(facts) is ReprimandApplied else None
         paper = entry_of(event), event.on, reprimand, *(doc.printed for doc in documents_of(facts))
         events[paper][event.position] = event
         points[paper] += row.amount
-    for key, net in points.items():
-        lines, later, left = set(), set(), net
-        for row in rows:
-            if row.event.position in events[key]:
-                lines.add(row.criterion)
-            elif row.criterion in lines and row.amount * net < 0:
-                left += row.amount
-                if not moves_by_amount(row.event.facts):
-                    later.add(row.event.position)
+    for paper_key, net in points.items():
         if net:
-            trims = frozenset(later if left * net > 0 else ())
-            yield CostlyPaper(unit, (*events[key].values(),), net, trims)
+            later_positions = _partial_reversals(rows, events[paper_key], net)
+            yield CostlyPaper(unit, (*events[paper_key].values(),), net, later_positions)
+
+
+def _partial_reversals(
+    rows: Sequence[Posting], paper_positions: Container[int], net: Decimal
+) -> frozenset[int]:
+    """Return the positions of later events that set a paper's criteria back part of the way.
+
+    `net` is the paper's change of points. The result is empty if nothing of that change remains.
+    """
+    criteria, reversals, remaining = set(), set(), net
+    for row in rows:
+        is_opposite = row.amount * net < 0
+        if row.event.position in paper_positions:
+            criteria.add(row.criterion)
+        elif row.criterion in criteria and is_opposite:
+            remaining += row.amount
+            if not moves_by_amount(row.event.facts):  # only stated points can hide the paper
+                reversals.add(row.event.position)
+    is_partly_left = remaining * net > 0
+    return frozenset(reversals if is_partly_left else ())
 
 
 def _corrections_of_self_score(unit: str, card: Sequence[AnyRecorded]) -> Iterator[CostlyPaper]:

@@ -4,6 +4,10 @@ For example, it is 3 points short of the threshold, or 1.5 behind the holder of 
 slot ("place"). The "ladder" is what units compete for, highest first, and a "rung" is one award
 or grade on it. A "placing" is the cluster's allocation of slots. No what-if is computed, so
 nothing is said of what the unit would get without an obstacle.
+
+Of an award's `places`, `number` is the quota, `inside` the units with a slot, `contending` those in
+an open tie for the last one, and `used_by` those that use one up beside a higher award. A unit's
+`grounds` are its eligibility findings; its `facts.beyond` are the grades whose quota it misses.
 """
 
 from collections.abc import Collection, Iterator
@@ -15,15 +19,14 @@ from ledger.english import english
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.topics import clause_about
-from ledger.kernel.values import Points, viet
+from ledger.kernel.values import CENT, Points, viet
 from ledger.projections.cluster_result import ClusterResult
-from ledger.questions.awarding.place_views import used_places, why_outside
+from ledger.questions.awarding.place_views import describe_used_places, why_outside
 from ledger.questions.quotations import award_label, whole_points
-from ledger.rulebook.eligibility import EFFECTS, UnitGrounds, VerdictFinding, exclusion
+from ledger.rulebook.eligibility import EFFECTS, UnitGrounds, VerdictFinding, exclusion_phrase
 from ledger.rulebook.placing import Placing
 
-CENT = Decimal("0.01")
-AGAINST = ("EXCLUDES", "DEFERS", "LOWERS", "UNMET")
+ADVERSE_EFFECTS = ("EXCLUDES", "DEFERS", "LOWERS", "UNMET")
 """The effects of findings that speak against a unit, the gravest first."""
 
 
@@ -57,16 +60,19 @@ class Contender:
         """Take the cluster's result and the unit to examine."""
         self.result, self.unit, self.rules = result, unit, result.rules
         self.ladder = result.ladder
-        self.unnumbered, self.placing = result.room_for_all, result.open_placing
+        self.awards_without_quota, self.placing = result.stand_in_quotas, result.open_placing
 
     @property
-    def sure(self) -> str | None:
+    def sure_rung(self) -> str | None:
         """The rung that the unit gets even if it loses every open tie."""
         if any(self.unit in places.contending for places in self.placing.awards.values()):
-            return self.gets(self.result.placing_with({}, self.unnumbered, self.unit), self.unit)
-        return self.gets(self.placing, self.unit)
+            ties_lost = self.result.placing_with(
+                overrides={}, quotas=self.awards_without_quota, loser=self.unit
+            )
+            return self.rung_given(ties_lost, self.unit)
+        return self.rung_given(self.placing, self.unit)
 
-    def gets(self, placing: Placing, unit: str) -> str | None:
+    def rung_given(self, placing: Placing, unit: str) -> str | None:
         """Return the highest rung that a placing gives a unit outside an open tie."""
         if self.rules.awards:
             return next((c for c in self.ladder if unit in placing.awards[c].inside), None)
@@ -76,16 +82,18 @@ class Contender:
         lost_ties = tuple(limit._replace(tied=False) for limit in facts.beyond)
         return UnitGrounds(facts._replace(beyond=lost_ties), self.rules).grade().highest
 
-    def covers(self, rung: str | None, target: str) -> bool:
+    def is_at_least(self, rung: str | None, target: str) -> bool:
         """Return whether `rung` is `target` or higher."""
         codes = [*self.ladder]
         return rung in codes[: codes.index(target) + 1]
 
-    def above(self, rung: str | None) -> str | None:
+    def next_rung(self, rung: str | None) -> str | None:
         """Return the next higher rung; one that a quota paper omits or sets to zero is skipped."""
-        higher = [code for code in reversed(self.ladder) if not self.covers(rung, code)]
+        higher = [code for code in reversed(self.ladder) if not self.is_at_least(rung, code)]
         if self.rules.awards:
-            on_offer = {*self.rules.requestable} - self.result.omitted_levels | self._ranked_for
+            # `omitted_levels` are offered by neither the quota paper nor the regulation.
+            on_offer = ({*self.rules.requestable} - self.result.omitted_levels) | self._ranked_for
+            # An award that is given only on request is on offer to the units put forward for it.
             on_offer |= {code for code, units in self.result.requests.items() if self.unit in units}
             higher = [c for c in higher if c in on_offer and self.result.quotas.get(c) != 0]
         return next(iter(higher), None)
@@ -93,7 +101,7 @@ class Contender:
     @property
     def _ranked_for(self) -> set[str]:
         """The awards that nobody requests, but that go by rank because they have a quota."""
-        return {a.code for a in self.rules.awards if a.at_discretion} & self.result.numbered
+        return {a.code for a in self.rules.awards if a.at_discretion} & self.result.limited_awards
 
     def obstacles(self, target: str) -> list[Obstacle]:
         """Return the unit's unmet conditions for a rung, or else its distance to a slot.
@@ -101,22 +109,27 @@ class Contender:
         A unit that is downgraded to that rung and outranked there gets both the downgrade and the
         distance.
         """
-        fell, grounds = self.placing.lowered.get(self.unit), self.placing.grounds[self.unit]
-        is_left = fell and self.covers(grounds.at_best(fell)[1], target) and grounds.admits(target)
-        if not (fell and is_left and (beaten := [*self._rank_obstacles(target)])):
-            return self.unmet(target) or [*self._rank_obstacles(target)]
-        name = award_label(self.rules, fell)
+        lowered_from = self.placing.lowered_from.get(self.unit)
+        grounds = self.placing.grounds[self.unit]
+        rank_obstacles = []
+        if lowered_from:
+            _, lowered_to = grounds.at_best(lowered_from)  # if all missing facts are favourable
+            if self.is_at_least(lowered_to, target) and grounds.qualifies_for(target):
+                rank_obstacles = [*self._rank_obstacles(target)]
+        if not (lowered_from and rank_obstacles):
+            return self.unmet_conditions(target) or [*self._rank_obstacles(target)]
+        name = award_label(self.rules, lowered_from)
         lowering = (
             replace(
                 obstacle,
                 gist=phrase("bị hạ mức từ {award} ({why})", award=name, why=obstacle.gist),
                 says=f"{obstacle.says} từ {name}",
             )
-            for obstacle in self.unmet(fell, ("LOWERS",))
+            for obstacle in self.unmet_conditions(lowered_from, ("LOWERS",))
         )
-        return [*lowering, *beaten]
+        return [*lowering, *rank_obstacles]
 
-    def misses(self, target: str) -> list[Obstacle]:
+    def all_obstacles(self, target: str) -> list[Obstacle]:
         """Return `obstacles`, and the gap to a slot if that would remain once they were met."""
         obstacles = self.obstacles(target)
         has_gap = any(obstacle.holder or obstacle.fact == "quota" for obstacle in obstacles)
@@ -127,7 +140,8 @@ class Contender:
         shortfall = max((o.threshold - total for o in obstacles if o.threshold), default=0)
         is_full = len(holders) + len(places.used_by) >= places.number
         gap = min(map(self._gap, holders), default=None)
-        if not is_full or (gap is not None and gap < shortfall):
+        threshold_would_overtake = gap is not None and gap < shortfall
+        if not is_full or threshold_would_overtake:
             return obstacles
         behind = _short_of_last_place(gap) if gap else ""
         return [
@@ -135,17 +149,20 @@ class Contender:
             *(replace(o, gist=behind or o.gist) for o in self._rank_obstacles(target)),
         ]
 
-    def unmet(self, target: str, effects: Collection[str] = AGAINST) -> list[Obstacle]:
+    def unmet_conditions(
+        self, target: str, effects: Collection[str] = ADVERSE_EFFECTS
+    ) -> list[Obstacle]:
         """Return the unmet conditions for a rung, ignoring rank; each by its gravest finding."""
         grounds, bars = self.placing.grounds[self.unit], dict[str, Obstacle]()
-        findings = (f for f in grounds.against(target) if f.effect in effects)
-        for finding in sorted(findings, key=lambda f: AGAINST.index(f.effect)):
-            fact = {"rated_by": "party_rating", "requested": "lacks"}.get(
-                finding.fact, finding.fact
-            )
-            if fact != "points" and (self.rules.awards or fact != "beyond"):
-                bars.setdefault(fact, self._bar(fact, finding))
-        total, mark = grounds.facts.points, grounds.mark(target)
+        findings = (f for f in grounds.findings_against(target) if f.effect in effects)
+        fact_aliases = {"rated_by": "party_rating", "requested": "lacks"}
+        for finding in sorted(findings, key=lambda f: ADVERSE_EFFECTS.index(f.effect)):
+            fact = fact_aliases.get(finding.fact, finding.fact)
+            # Points are handled below. On a ladder without awards, a missed quota is about rank.
+            is_about_rank = fact == "beyond" and not self.rules.awards
+            if fact != "points" and not is_about_rank:
+                bars.setdefault(fact, self._obstacle_from(fact, finding))
+        total, mark = grounds.facts.points, grounds.minimum_points(target)
         if total is not None and total < mark and "UNMET" in effects:
             bars["points"] = Obstacle(
                 kind="POINTS", fact="points", needed=mark, threshold=mark,
@@ -159,14 +176,14 @@ class Contender:
         return [*bars.values()]
 
     def findings(self, rung: str) -> tuple[VerdictFinding, ...]:
-        """Return the reasons of the unit's verdict on a rung."""
+        """Return the findings on the award `rung`; without awards, those on the grade."""
         grounds = self.placing.grounds[self.unit]
         return (grounds.verdict(rung) if self.rules.awards else grounds.grade()).findings
 
-    def _bar(self, fact: str, ground: VerdictFinding) -> Obstacle:
+    def _obstacle_from(self, fact: str, ground: VerdictFinding) -> Obstacle:
         """Convert a finding against the unit to an obstacle."""
         consequences = {
-            "EXCLUDES": exclusion(self.rules),
+            "EXCLUDES": exclusion_phrase(self.rules),
             "DEFERS": "chưa được xét",
             "LOWERS": "bị hạ mức",
         }
@@ -190,33 +207,31 @@ class Contender:
         """Yield how far the unit is from the last holder of a place, or that there is no place."""
         placing, unit, places = self.placing, self.unit, self.placing.awards.get(target)
         facts = placing.grounds[unit].facts
-        if places:
-            number = None if places.unasked or target in self.unnumbered else places.number
-            holders = [*places.inside, *places.contending]
-        else:
-            number = next((limit.number for limit in facts.beyond if limit.grade == target), None)
-            holders = [u for u in placing.ranks if placing.grades[u].highest == target]
-        is_tiny = places and places.rounded_away
-        if number is None or facts.points is None or (is_tiny and target in facts.holds):
+        number, holders = self._quota_and_holders(target)
+        is_below_one_slot = bool(places and places.rounded_away)  # the cluster's share is so small
+        if number is None or facts.points is None:
+            return
+        if is_below_one_slot and target in facts.holds:  # it was granted the award anyway
             return
         quota_clause = target in self.result.quotas and self.rules.cite(clause_about("award.quota"))
         clauses = (quota_clause or self.ladder[target].clause,)
-        used_text = f", {used_places(places)}" if places and places.used_by else ""
-        if not (holders := [other for other in holders if other != unit]):
-            gist = phrase("cụm, khối không có suất")
-            if is_tiny:
+        used_text = f", {describe_used_places(places)}" if places and places.used_by else ""
+        if not (rivals := [holder for holder in holders if holder != unit]):
+            gist = phrase("cụm, khối không có suất")  # "the cluster has no slot"
+            if is_below_one_slot:
                 gist = phrase("tỷ lệ tính riêng trong cụm, khối chưa đủ một suất")
             elif used_text:
                 gist = both(f"cụm, khối đã hết suất{used_text}", "its cluster's places are used up")
             says = gist[0].upper() + gist[1:]
             yield Obstacle(kind="BAR", fact="quota", gist=gist, says=says, clauses=clauses)
             return
-        last = max(reversed(holders), key=placing.ranks.__getitem__)
-        gist, says = self._behind(last, target, number)
-        says = f"có {number} suất{used_text}; {says}"
-        if not (gap := self._gap(last)):
+        last = max(reversed(rivals), key=placing.ranks.__getitem__)
+        gist, says = self._describe_gap(last, target, number)
+        says = f"có {number} suất{used_text}; {says}"  # "there are <number> slots"
+        if not (gap := self._gap(last)):  # "level on points at the last slot"
             gist = says = phrase("ngang điểm ở suất cuối ({unit})", unit=last)
-        if places and unit in {*places.tied} - {*places.contending}:
+        has_lost_tie = places and unit in places.tied and unit not in places.contending
+        if has_lost_tie:  # "level on points, but ranked behind at the last slot"
             reason = why_outside(placing, unit, target)
             gist = phrase("ngang điểm nhưng xếp sau ở suất cuối ({unit})", unit=last)
             says = reason[0].lower() + reason[1:]
@@ -224,6 +239,20 @@ class Contender:
             kind="POINTS", fact="points", gist=gist, needed=facts.points + gap + CENT, holder=last,
             says=f"Tổng điểm {viet(facts.points)}: {says}", clauses=clauses,
         )  # fmt: skip
+
+    def _quota_and_holders(self, target: str) -> tuple[int | None, list[str]]:
+        """Return a rung's quota, and the units that hold or tie for its slots.
+
+        The quota is None if it keeps nobody out: it is unset, or has slots that nobody requested.
+        """
+        placing = self.placing
+        if places := placing.awards.get(target):
+            has_room = places.unasked or target in self.awards_without_quota
+            return None if has_room else places.number, [*places.inside, *places.contending]
+        # The rung is a grade.
+        missed_quotas = placing.grounds[self.unit].facts.beyond
+        number = next((limit.number for limit in missed_quotas if limit.grade == target), None)
+        return number, [unit for unit in placing.ranks if placing.grades[unit].highest == target]
 
     def _gap(self, rival: str) -> Decimal:
         """Return by how many points of the unit's own scale a rival is ahead."""
@@ -235,7 +264,7 @@ class Contender:
             rival_points = rival_points * entrant.facts.scale / opponent.facts.scale
         return (rival_points - own_points).quantize(CENT, ROUND_CEILING)
 
-    def _behind(self, last: str, target: str, number: int) -> tuple[str, str]:
+    def _describe_gap(self, last: str, target: str, number: int) -> tuple[str, str]:
         """Describe the distance to `last`, the holder of the last slot, briefly and in full.
 
         The text names all units in an open tie for that slot, and the grantees if the slots were
@@ -253,13 +282,18 @@ class Contender:
         if last in tied_units and len(tied_units) > 1:
             gist = short(phrase("{units} ngang nhau ở suất đó", units=tied_units))
             return gist, f"{', '.join(tied_units)} ngang nhau ở suất cuối, {ahead}"
-        its, grantees = self.placing.grounds[last].facts, self.placing.granted(target)
-        says = f"{last} ở suất cuối, {ahead}"
-        by_rank = phrase("theo thứ hạng, suất đó là của {unit}", unit=last)
+        holder_facts = self.placing.grounds[last].facts
+        grantees = self.placing.units_granted(target)
+        says = f"{last} ở suất cuối, {ahead}"  # "<last> has the last slot, <gap> points ahead"
+        by_rank = phrase("theo thứ hạng, suất đó là của {unit}", unit=last)  # "its slot by rank"
         if not places or last in grantees:
             return short(last), says
-        if len(grantees) < max(number, 1) or self.unit in grantees:
-            return short(by_rank if its.holds or target in its.lacks else last), says
+        all_slots_granted = len(grantees) >= max(number, 1)
+        if not all_slots_granted or self.unit in grantees:
+            # The holder was granted another award, or is denied this one.
+            has_slot_only_by_rank = holder_facts.holds or target in holder_facts.lacks
+            return short(by_rank if has_slot_only_by_rank else last), says
+        # Others were granted every slot: "granted to <grantees>; by today's figures, <says>".
         grant_text = phrase("đã tặng cho {units}", units=[*grantees])
         says = f"{grant_text}; theo số liệu hiện nay thì {says}"
         if not all(unit in ranks and ranks[unit] < ranks[self.unit] for unit in grantees):

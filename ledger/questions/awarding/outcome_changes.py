@@ -4,10 +4,12 @@ A unit's outcome (`AwardOutcome`) is what it is eligible for, has a slot for, an
 Today's outcome is compared with each baseline: the outcome at the unit's first score, at a
 notice of its result, or at an agreement on its scores. For example, a rival is given two more
 points after the notice, and this unit loses the last slot for an award. `outcomes` replays the
-season, `deciding_acts` finds the causes, and this module builds the views.
+season, `outcome_causes` finds the causes, and this module builds the views.
 
 In the models, an "act" is the events of one command, a "card" is a scorecard, an award's
 "number" is its quota, and a unit's "place" is its rank, or the quota slot that the rank earns.
+A "step" is one command in a unit's history, with the outcome before and after it. A `Reckoning`
+is a view of the events up to a point in time; `@reckoned` memoises a function of it.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -33,7 +35,7 @@ from ledger.kernel.values import VIETNAM, Points, Value
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.history import units_of
-from ledger.projections.versions import mistaken
+from ledger.projections.versions import mistaken_positions
 from ledger.questions.answer import (
     Answer,
     EventTold,
@@ -45,17 +47,17 @@ from ledger.questions.answer import (
     voiders,
 )
 from ledger.questions.awarding.award_state import AwardState, StatePair
-from ledger.questions.awarding.deciding_acts import (
+from ledger.questions.awarding.effect_table import EffectTable, changed_cells, effect_table
+from ledger.questions.awarding.outcome_causes import (
     CauseClaim,
-    DecidingPaper,
+    CausingDocument,
     cause_claim,
     changed_traits,
-    deciding_acts,
     has_gained,
-    height_of,
     is_about,
+    outcome_causes,
+    outcome_sort_key,
 )
-from ledger.questions.awarding.effect_table import EffectTable, changed_cells, effect_table
 from ledger.questions.awarding.outcomes import (
     ActEvents,
     AwardOutcome,
@@ -86,8 +88,8 @@ _COLUMNS = (
 )  # fmt: skip
 """The outcome fields behind each column of `effect_table`; the first decides gain or loss."""
 _NOW_OUTSIDE = phrase("nay ngoài số suất")
-_OUTSIDE = (_NOW_OUTSIDE, phrase("không còn ngoài số suất"))
-_IN_CONTEST = (_NOW_OUTSIDE, phrase("không còn trong diện xét"))
+_NO_LONGER_OUTSIDE = phrase("không còn ngoài số suất")
+_NO_LONGER_IN_CONTEST = phrase("không còn trong diện xét")
 
 
 class OutcomeDifference(Value):
@@ -146,7 +148,7 @@ class CitedAct(Value):
         return dict(self.rivals).get(event.position, "")
 
     @property
-    def telling(self) -> list[EventTold]:
+    def shown_events(self) -> list[EventTold]:
         """The events to display: those about this unit, or else the first three.
 
         One command may record a whole table of units. Implied events are skipped if possible.
@@ -165,7 +167,7 @@ class DecidingAct(CitedAct):
     claim: CauseClaim
 
     @property
-    def telling(self) -> list[EventTold]:
+    def shown_events(self) -> list[EventTold]:
         """The events to display: those that caused the change."""
         return [event for event in self.events if event.position in self.decisive]
 
@@ -205,9 +207,9 @@ class OutcomeAct(CitedAct):
     """It moved the unit's place, and is about other units too."""
 
     @property
-    def telling(self) -> list[EventTold]:
+    def shown_events(self) -> list[EventTold]:
         """The events to display: the unit's own, and rivals' events that caused a change."""
-        positions = {*self.decisive, *(event.position for event in super().telling)}
+        positions = {*self.decisive, *(event.position for event in super().shown_events)}
         return [event for event in self.events if event.position in positions]
 
     @property
@@ -218,7 +220,7 @@ class OutcomeAct(CitedAct):
             says = phrase("{effect}, tính cả các đơn vị khác được ghi cùng lúc", effect=says)
         before, after = self.total_before, self.total_after
         if before == after:
-            if self.telling[0].topic == ScorecardReturned.topic:
+            if self.shown_events[0].topic == ScorecardReturned.topic:
                 return says or phrase("đơn vị được gửi lại điểm")
             return says or phrase("chỉ đổi điểm tiêu chí, tổng chưa đổi")
         says = says or phrase("chỉ đổi điểm")
@@ -267,14 +269,15 @@ def outcome_changes(
     Raises Unknown if the season or the cluster did not exist at the requested time.
     """
     outcomes = SeasonOutcomes(ledger, season, as_of, valid_on, cluster)
-    reckoning, on = outcomes.read, outcomes.on
+    reckoning, on = outcomes.reckoning, outcomes.on
     histories = (
         history
         for code in outcomes.clusters
         for history in _as_in_standings(reckoning, season, code, on)
     )
     to_list = sorted(
-        filter(_differing_baselines, histories), key=lambda history: (_rank(history), history.unit)
+        filter(_differing_baselines, histories),
+        key=lambda history: (_display_priority(history), history.unit),
     )
     acts = [step.events for history in to_list for step in history.steps]
     acts += (
@@ -283,13 +286,14 @@ def outcome_changes(
         for base in _differing_baselines(history)
         for act in outcomes.causes(history, base)
     )
-    events = outcomes.views(acts)
+    events = outcomes.event_views(acts)
     units = reckoning.histories([Unit.stream_id(history.unit) for history in to_list])
-    names = (Unit.folded(*unit).names.on(outcomes.day) for unit in units.items())
+    names = (Unit.folded(stream, past).names.on(outcomes.day) for stream, past in units.items())
     return OutcomeChanges(
         as_of=outcomes.answer.as_of, valid_on=valid_on, season=season, cluster=cluster,
         units=tuple(
-            _unit_change_view(*pair, events, outcomes) for pair in zip(to_list, names, strict=True)
+            _unit_change_view(history, name, events, outcomes)
+            for history, name in zip(to_list, names, strict=True)
         ),
     )  # fmt: skip
 
@@ -304,7 +308,7 @@ def _as_in_standings(
     """
     standings_steps = moves_in_standings(reckoning, season, cluster, on)
     for unit, history in compared_outcomes(reckoning, season, cluster, on).items():
-        moving_steps = (step for step in history.steps if step.moved)
+        moving_steps = (step for step in history.steps if step.changed_outcome)
         steps = {
             step.position: step
             # At the same position the last one wins, so a real change of outcome is preferred.
@@ -313,10 +317,10 @@ def _as_in_standings(
         yield replace(history, steps=[steps[position] for position in sorted(steps)])
 
 
-class MovedUnit(NamedTuple):
-    """A unit that gained or lost since a baseline. `rank` is a sort key; see `_rank`."""
+class ChangedUnit(NamedTuple):
+    """A unit that gained or lost since a baseline; it sorts by `_display_priority`, then code."""
 
-    rank: tuple[int, str]
+    sort_key: tuple[int, str]
     history: OutcomeHistory
     baseline: Baseline
 
@@ -346,45 +350,48 @@ class SeasonOutcomes:
     ) -> None:
         """Fix the point in time. Raises Unknown if the season or cluster did not exist then."""
         cut, point = ledger.cut(as_of, valid_on)
-        self.season, self.read, self._ledger = season, ledger.reckoning(cut), ledger
+        self.season, self.reckoning, self._ledger = season, ledger.reckoning(cut), ledger
         self.answer = Answer(as_of=cut_view(point), valid_on=valid_on)
-        year = self.read.state(Season, season)
+        year = self.reckoning.state(Season, season)
         if year.ends_on is None:
             raise unknown_season(ledger, season)
-        if cluster is not None and not self.read.state(Cluster, cluster, undated=True).version:
+        if cluster is not None and not self.reckoning.state(Cluster, cluster, undated=True).version:
             raise no_cluster(cluster, "cluster")
-        streams = self.read.streams(Cluster.stream_prefix())
+        streams = self.reckoning.streams(Cluster.stream_prefix())
         self.clusters = [cluster] if cluster else [Cluster.part(s, "cluster") for s in streams]
         self.on = valid_on or year.ends_on  # as in the standings, which count a coming leaving
-        self.day = year.within(self.on)
-        self.rules = ledger.regulations.of(year, self.day)
+        self.day = year.clamp_date(self.on)
+        self.rules = ledger.regulations.for_season(year, self.day)
 
-    def moved_since(self, since: BaselineKind) -> list[MovedUnit]:
+    def changed_since(self, since: BaselineKind) -> list[ChangedUnit]:
         """Return the units that gained or lost since their first baseline of a kind.
 
         Changes after a notice or an agreement come first.
         """
-        moves = (m for c in self.clusters for m in _moved_units(self.read, self.season, c, self.on))
-        return sorted(move for move in moves if move.baseline.kind == since)
+        return sorted(change for change in self._all_changes() if change.baseline.kind == since)
 
-    def undone(self) -> list[str]:
+    def _all_changes(self) -> Iterator[ChangedUnit]:
+        for cluster in self.clusters:
+            yield from _changed_units(self.reckoning, self.season, cluster, self.on)
+
+    def units_changed_back(self) -> list[str]:
         """Return the units whose outcome changed after their notice, and then changed back."""
         return [
             unit
             for cluster in self.clusters
-            for unit in _units_changed_back(self.read, self.season, cluster, self.on)
+            for unit in _units_changed_back(self.reckoning, self.season, cluster, self.on)
         ]
 
-    def rows(self, units: Sequence[MovedUnit]) -> list[OutcomeRow]:
+    def rows(self, units: Sequence[ChangedUnit]) -> list[OutcomeRow]:
         """Return a row for each of `units`, with its award states and the causes of the change."""
         deciding = [self.causes(history, baseline) for _, history, baseline in units]
-        events, rows = self.views(act.events for acts in deciding for act in acts), []
+        events, rows = self.event_views(act.events for acts in deciding for act in acts), []
         for (_, history, baseline), acts in zip(units, deciding, strict=True):
             causes = [_deciding_act_view(history, act, events, self) for act in acts]
             notice = history.baseline("NOTICE")
             rules = (*history.regulations.values(), self.rules)
             is_gain = has_gained(baseline.outcome, history.outcome, rules)
-            old_state = history.compared[baseline].state(history.unit)
+            old_state = history.adjusted_snapshots[baseline].state(history.unit)
             states = StatePair(history.unit, old_state, self.state(history))
             notice_at = notice.position if notice else None
             rows.append(
@@ -395,25 +402,26 @@ class SeasonOutcomes:
     def state(self, history: OutcomeHistory) -> AwardState:
         """Return a unit's present award state."""
         # `True` is `reviews`: replay from the first score on.
-        year = replayed_year(self.read, self.season, history.cluster, self.on, True)  # noqa: FBT003
+        year = replayed_year(self.reckoning, self.season, history.cluster, self.on, True)  # noqa: FBT003
         return year.now.state(history.unit)
 
     def table(self, rows: Iterable[OutcomeRow]) -> EffectTable:
         """Return the table of some rows: each unit at the baseline, and now."""
-        moves = (m for c in self.clusters for m in _moved_units(self.read, self.season, c, self.on))
-        earlier = {id_: rules for m in moves for id_, rules in m.history.regulations.items()}
-        return effect_table([row.states for row in rows], self.rules, *earlier.values())
+        earlier_rules: dict[str, Regulation] = {}
+        for change in self._all_changes():
+            earlier_rules.update(change.history.regulations)
+        return effect_table([row.states for row in rows], self.rules, *earlier_rules.values())
 
-    def deciding(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
+    def latest_cause(self, history: OutcomeHistory, since: Baseline) -> Sequence[CausingDocument]:
         """Return the latest cause of a unit's gain or loss; of a joint cause, all its documents."""
         causes = self.causes(history, since)
-        # `without` has one entry for each document of a joint cause, and those are adjacent in
+        # `omissions` has one entry for each document of a joint cause, and those are adjacent in
         # `causes`. So the slice is the last cause with its partners, if it has any.
-        return causes[-len(causes[-1].without) :] if causes else ()
+        return causes[-len(causes[-1].omissions) :] if causes else ()
 
-    def causes(self, history: OutcomeHistory, since: Baseline) -> Sequence[DecidingPaper]:
+    def causes(self, history: OutcomeHistory, since: Baseline) -> Sequence[CausingDocument]:
         """Return every cause of a unit's gain or loss since a baseline, in date order."""
-        acts = deciding_acts(self.read, self.season, history.cluster, self.on, since.kind)
+        acts = outcome_causes(self.reckoning, self.season, history.cluster, self.on, since.kind)
         return acts.get((history.unit, since.position), ())
 
     def is_due_to_typing_order(self, history: OutcomeHistory, step: OutcomeStep) -> bool:
@@ -423,33 +431,35 @@ class SeasonOutcomes:
         That test does not work for a correction or for several changes in one day, which give
         False.
         """
-        day, old, new = step.day, {*step.before.inside}, {*step.after.inside}
-        if old == new or step.corrector or type(step.events[0].facts) is EnteredInError:
+        day = step.day
+        old_slots, new_slots = {*step.before.inside}, {*step.after.inside}
+        is_correction = step.corrector or type(step.events[0].facts) is EnteredInError
+        if old_slots == new_slots or is_correction:
             return False
         moves = [s for s in history.steps if s.day == day and s.before.inside != s.after.inside]
-        histories = cluster_outcomes(self.read, self.season, history.cluster, self.on).values()
-        others = (s for other in histories for s in other.steps if s.day != day and not s.corrector)
-        # Give up if slots moved twice that day, or if the step was entered in date order.
-        if moves[1:] or all((s.day < day) == (s.position < step.position) for s in others):
+        histories = cluster_outcomes(self.reckoning, self.season, history.cluster, self.on).values()
+        if len(moves) > 1 or _was_entered_in_date_order(step, histories):
             return False
 
         def places_on(on: date) -> set[str]:
-            reckoning = self._ledger.reckoning(Cut(self.read.cut.position, on))
-            result = cluster_result(reckoning, self.season, history.cluster).as_asked
-            return {*result.placing.gives(history.unit)} if result.has_places else set()
+            reckoning = self._ledger.reckoning(Cut(self.reckoning.cut.position, on))
+            result = cluster_result(reckoning, self.season, history.cluster).as_requested
+            return {*result.placing.awards_of(history.unit)} if result.has_places else set()
 
-        before, after = places_on(day - timedelta(days=1)), places_on(day)
-        # Check whether the standings by effective date show the same slots gained and lost.
-        return not (new - old <= after - before and old - new <= before - after)
+        slots_on_eve = places_on(day - timedelta(days=1))
+        slots_on_day = places_on(day)
+        shows_gains = new_slots - old_slots <= slots_on_day - slots_on_eve
+        shows_losses = old_slots - new_slots <= slots_on_eve - slots_on_day
+        return not (shows_gains and shows_losses)
 
-    def views(self, acts: Iterable[ActEvents]) -> dict[int, EventTold]:
+    def event_views(self, acts: Iterable[ActEvents]) -> dict[int, EventTold]:
         """Return the display forms of some commands' events, by position.
 
         The events are loaded again, this time with their free-text reasons.
         """
         stream_at = {recorded.position: recorded.stream for act in acts for recorded in act}
-        streams = self.read.histories([*{*stream_at.values()}]).values()
-        wrong = set[int]().union(*map(mistaken, streams))
+        streams = self.reckoning.histories([*{*stream_at.values()}]).values()
+        wrong = set[int]().union(*map(mistaken_positions, streams))
         void = {
             position: voider
             for history in streams
@@ -458,15 +468,15 @@ class SeasonOutcomes:
         }
         return {
             event.position: _view(event, void.get(event.position))
-            for event in self.read.chosen(sorted(stream_at))
+            for event in self.reckoning.events_at(sorted(stream_at))
         }
 
 
 @reckoned
-def _moved_units(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[MovedUnit]:
+def _changed_units(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[ChangedUnit]:
     """Return an entry for each unit and kind of baseline since which it gained or lost."""
     return [
-        MovedUnit((_rank(history), unit), history, baseline)
+        ChangedUnit((_display_priority(history), unit), history, baseline)
         for unit, history in compared_outcomes(reckoning, season, cluster, on).items()
         for baseline in map(history.baseline, get_args(BaselineKind))
         if baseline and changed_traits(baseline.outcome, history.outcome)
@@ -475,31 +485,44 @@ def _moved_units(reckoning: Reckoning, season: str, cluster: str, on: date) -> l
 
 @reckoned
 def _units_changed_back(reckoning: Reckoning, season: str, cluster: str, on: date) -> list[str]:
-    moves = _moved_units(reckoning, season, cluster, on)
+    moves = _changed_units(reckoning, season, cluster, on)
     still_changed = {m.history.unit for m in moves if m.baseline.kind == "NOTICE"}
     units = []
     for unit, history in cluster_outcomes(reckoning, season, cluster, on).items():
         notice = history.baseline("NOTICE")
         if not notice or changed_traits(notice.outcome, history.outcome):
             continue
-        had_changed = any(changed_traits(notice.outcome, s.after) for s in history.since(notice))
+        had_changed = any(
+            changed_traits(notice.outcome, step.after) for step in history.steps_since(notice)
+        )
         if had_changed and unit not in still_changed:
             units.append(unit)
     return units
 
 
-def moved_said(count: int, since: BaselineKind) -> str:
+def _was_entered_in_date_order(step: OutcomeStep, histories: Iterable[OutcomeHistory]) -> bool:
+    """Return whether a step was entered after all steps of earlier days and before later ones."""
+    for history in histories:
+        for other in history.steps:
+            if other.day == step.day or other.corrector:  # a correction is ignored
+                continue
+            if (other.day < step.day) != (other.position < step.position):
+                return False
+    return True
+
+
+def changed_units_heading(count: int, since: BaselineKind) -> str:
     """Return the heading for a list of `count` units that gained or lost since a baseline."""
     return phrase(
         "{count} đơn vị được hoặc mất so với lúc {baseline}"
         if count
         else "Không đơn vị nào được hay mất so với lúc {baseline}",
         count=count,
-        baseline=baseline_named(since),
+        baseline=baseline_name(since),
     )
 
 
-def baseline_named(kind: BaselineKind) -> str:
+def baseline_name(kind: BaselineKind) -> str:
     """Return the name of a kind of baseline, in Vietnamese and English."""
     moments = {
         "FIRST_SCORE": "the first score",
@@ -529,7 +552,7 @@ def _describe_cancellations(
     """Return in words the awards that were both granted and cancelled after a baseline."""
     held_awards = {*since.outcome.granted, *history.outcome.granted}
     levels: dict[str, None] = {}
-    for step in history.since(since):
+    for step in history.steps_since(since):
         for event in step.events:
             is_cancellation = type(event.facts) is AwardCancelled and is_about(history.unit, event)
             if is_cancellation and event.facts.level in {*step.before.granted} - held_awards:
@@ -564,12 +587,9 @@ def differences(
     """
     entries: list[tuple[bool | None, str]] = []
     for fields in _COLUMNS:
+        # Change only this column's fields, so that it is compared and described on its own.
         partly_new = before._replace(**{field: getattr(after, field) for field in fields})
-        old, new = (height_of(side, fields[:1], rules) for side in (before, partly_new))
-        is_first_grade = fields[0] in {"grade", "graded"} and not (old and new)
-        is_gain = None if old == new or is_first_grade else new > old
-        if fields[0] == "open" and old == new and {*after.waiting} - {*before.waiting}:
-            is_gain = False
+        is_gain = _direction(before, partly_new, fields[0], rules)
         cells = changed_cells(_as_state(before, rules), _as_state(partly_new, rules), *rules)
         entries += ((is_gain, cell) for cell in cells)
     if before.left != after.left:
@@ -578,20 +598,35 @@ def differences(
             if after.left
             else both("vào lại cụm, khối", "rejoined a cluster")
         )
-        entries.append((before.left, move))
-    # If no column differs, report the quotas that the unit now misses, or no longer misses.
-    return entries or [  # a quota was set or lifted, or eligibility for Giấy khen changed
-        (
-            code in before.outside,
-            join_messages(" ", (_OUTSIDE[code in before.outside], _award_name(code, rules))),
-        )
-        if code in after.open
-        else (
-            None,
-            join_messages(" ", (_IN_CONTEST[code in before.outside], _award_name(code, rules))),
-        )
-        for code in sorted({*before.outside} ^ {*after.outside})
-    ]
+        entries.append((before.left, move))  # rejoining is a gain, leaving a loss
+    if entries:
+        return entries
+    # If no column differs, report the quotas that the unit now misses, or no longer misses: a
+    # quota was set or lifted, or eligibility for Giấy khen changed.
+    for code in sorted({*before.outside} ^ {*after.outside}):
+        was_outside = code in before.outside
+        is_eligible = code in after.open
+        change = _NOW_OUTSIDE
+        if was_outside:
+            change = _NO_LONGER_OUTSIDE if is_eligible else _NO_LONGER_IN_CONTEST
+        says = join_messages(" ", (change, _award_name(code, rules)))
+        entries.append((was_outside if is_eligible else None, says))
+    return entries
+
+
+def _direction(
+    before: AwardOutcome, after: AwardOutcome, field: str, rules: Sequence[Regulation]
+) -> bool | None:
+    """Return True if an outcome field shows a gain, False for a loss, and None for neither."""
+    old_key = outcome_sort_key(before, (field,), rules)
+    new_key = outcome_sort_key(after, (field,), rules)
+    if old_key == new_key:
+        # It is still a loss if the same eligibility now waits for a missing fact.
+        has_begun_waiting = field == "open" and {*after.waiting} - {*before.waiting}
+        return False if has_begun_waiting else None
+    if field in {"grade", "graded"} and not (old_key and new_key):  # no two grades to compare
+        return None
+    return new_key > old_key
 
 
 def _as_state(outcome: AwardOutcome, rules: Sequence[Regulation]) -> AwardState:
@@ -618,20 +653,28 @@ def _differing_baselines(history: OutcomeHistory) -> list[Baseline]:
     def differs(baseline: Baseline) -> bool:
         if history.outcome != baseline.outcome:
             return True
-        if history.outcome != history.moments[baseline.position].outcome(history.unit):
+        if history.outcome != history.snapshots[baseline.position].outcome(history.unit):
             return True
-        return baseline.kind != "FIRST_SCORE" and any(s.moved for s in history.since(baseline))
+        return baseline.kind != "FIRST_SCORE" and any(
+            step.changed_outcome for step in history.steps_since(baseline)
+        )
 
     return [*filter(differs, history.baselines)]
 
 
-def _rank(history: OutcomeHistory) -> int:
+def _display_priority(history: OutcomeHistory) -> int:
     """Return a sort key: 0 for a change after a notice or agreement, 1 before, 2 for routine."""
-    kinds = {b.kind for b in history.baselines if not _follows(b.outcome, history.outcome)}
-    return 0 if kinds - {"FIRST_SCORE"} else 1 if kinds else 2
+    kinds = {
+        baseline.kind
+        for baseline in history.baselines
+        if not _is_routine_progress(baseline.outcome, history.outcome)
+    }
+    if kinds - {"FIRST_SCORE"}:
+        return 0
+    return 1 if kinds else 2
 
 
-def _follows(before: AwardOutcome, now: AwardOutcome) -> bool:
+def _is_routine_progress(before: AwardOutcome, now: AwardOutcome) -> bool:
     """Return whether `now` is only routine progress from `before`, such as a new nomination.
 
     Eligibility, slots and the computed grade are the same, and nothing was taken back.
@@ -661,24 +704,23 @@ def _cite_act(unit: str, act: ActEvents, events: Mapping[int, EventTold]) -> Cit
 
 def _deciding_act_view(
     history: OutcomeHistory,
-    cause: DecidingPaper,
+    cause: CausingDocument,
     events: Mapping[int, EventTold],
     outcomes: SeasonOutcomes,
 ) -> DecidingAct:
     """Return a cause for display, with a statement of what the unit would have without it."""
-    states = StatePair(history.unit, outcomes.state(history), cause.supposed)
+    states = StatePair(history.unit, outcomes.state(history), cause.state_without)
     rules = (outcomes.rules, *history.regulations.values())
-    claim = cause_claim(cause.without, states, *rules, later=cause.later)
-    if not cause.is_correction and (
-        corrected_at := [r.position for r in cause.events if r.corrects]
-    ):
+    claim = cause_claim(cause.omissions, states, *rules, later=cause.later_positions)
+    corrected_at = [event.position for event in cause.events if event.corrects]
+    if corrected_at and not cause.is_correction:
         # The cause is the document, not its correction, so show the original author.
         events = {
             **events,
-            **{r.position: event_view(r, None) for r in outcomes.read.chosen(corrected_at)},
+            **{r.position: event_view(r, None) for r in outcomes.reckoning.events_at(corrected_at)},
         }
     act = _cite_act(history.unit, cause.events, events)
-    return DecidingAct(**vars(act), decisive=cause.decisive, claim=claim)
+    return DecidingAct(**vars(act), decisive=cause.decisive_positions, claim=claim)
 
 
 def _unit_change_view(
@@ -691,13 +733,10 @@ def _unit_change_view(
     """
     rules = (outcomes.rules, *history.regulations.values())
 
-    def between(before: AwardOutcome, after: AwardOutcome) -> Iterator[OutcomeDifference]:
-        for is_gain, says in differences(before, after, *rules):
-            yield OutcomeDifference(gained=is_gain, says=says)
-
-    raw_history = cluster_outcomes(outcomes.read, outcomes.season, history.cluster, outcomes.on)[
-        history.unit
-    ]
+    raw_histories = cluster_outcomes(
+        outcomes.reckoning, outcomes.season, history.cluster, outcomes.on
+    )
+    raw_history = raw_histories[history.unit]
     raw_baselines = {
         (baseline.kind, baseline.position): baseline for baseline in raw_history.baselines
     }
@@ -707,16 +746,20 @@ def _unit_change_view(
         filled_in = differences(
             raw_baselines[since.kind, since.position].outcome, history.outcome, *rules
         )
-        yield from [*between(since.outcome, history.outcome)] or (
+        yield from _difference_views(since.outcome, history.outcome, rules) or (
             OutcomeDifference(gained=None, says=says) for _, says in filled_in
         )
         for says in _describe_cancellations(since, history, rules):
             yield OutcomeDifference(gained=None, says=says)
 
     def no_change_note(since: Baseline) -> OutcomeDifference:
-        return _UNDONE if any(step.moved for step in raw_history.since(since)) else _UNASKED
+        return (
+            _UNDONE
+            if any(step.changed_outcome for step in raw_history.steps_since(since))
+            else _UNASKED
+        )
 
-    def deciding_views(causes: Sequence[DecidingPaper]) -> tuple[DecidingAct, ...]:
+    def deciding_views(causes: Sequence[CausingDocument]) -> tuple[DecidingAct, ...]:
         return tuple(_deciding_act_view(history, cause, events, outcomes) for cause in causes)
 
     baselines = _differing_baselines(history)
@@ -726,7 +769,7 @@ def _unit_change_view(
             then=_outcome_view(raw_baselines[baseline.kind, baseline.position]),
             compared=_outcome_view(baseline),
             differences=tuple(differences_since(baseline)) or (no_change_note(baseline),),
-            deciding=deciding_views(outcomes.deciding(history, baseline)),
+            deciding=deciding_views(outcomes.latest_cause(history, baseline)),
             causes=deciding_views(outcomes.causes(history, baseline)),
         )
         for baseline in baselines
@@ -735,30 +778,51 @@ def _unit_change_view(
         position
         for baseline in baselines
         for act in outcomes.causes(history, baseline)
-        for position in act.decisive
+        for position in act.decisive_positions
     }
 
-    def step_view(step: OutcomeStep) -> OutcomeAct:
-        act, before, now = _cite_act(history.unit, step.events, events), step.before, step.after
-        is_placed = (before.inside, before.tied) != (now.inside, now.tied)
-        step_differences = tuple(between(before, now))
-        is_valid = not any(event.voided_by for event in act.events)
-        if is_valid and outcomes.is_due_to_typing_order(history, step):
-            same_places = now._replace(
-                inside=before.inside, tied=before.tied, outside=before.outside
-            )
-            step_differences, is_placed = (*between(before, same_places), _OUT_OF_ORDER), False
-        return OutcomeAct(
-            **vars(act), total_before=step.total_before, total_after=step.total_after,
-            after_notice=step.late, differences=step_differences,
-            decisive=tuple(r.position for r in step.events if r.position in decisive)[:3],
-            is_shared=is_placed and bool(act.own and act.rivals),
-        )  # fmt: skip
-
-    acts = map(step_view, history.since(baselines[0]))
+    acts = (
+        _step_view(history, step, events, decisive, outcomes)
+        for step in history.steps_since(baselines[0])
+    )
     return UnitOutcomeChange(
         unit=history.unit, name=name, cluster=history.cluster,
         now=_outcome_view(history),
-        routine=all(_follows(baseline.outcome, history.outcome) for baseline in baselines),
+        routine=all(
+            _is_routine_progress(baseline.outcome, history.outcome) for baseline in baselines
+        ),
         comparisons=tuple(comparisons), acts=tuple(acts),
+    )  # fmt: skip
+
+
+def _difference_views(
+    before: AwardOutcome, after: AwardOutcome, rules: Sequence[Regulation]
+) -> tuple[OutcomeDifference, ...]:
+    pairs = differences(before, after, *rules)
+    return tuple(OutcomeDifference(gained=is_gain, says=says) for is_gain, says in pairs)
+
+
+def _step_view(
+    history: OutcomeHistory,
+    step: OutcomeStep,
+    events: Mapping[int, EventTold],
+    decisive: set[int],
+    outcomes: SeasonOutcomes,
+) -> OutcomeAct:
+    """Return a step for display; `decisive` has the positions of events that caused a change."""
+    rules = (outcomes.rules, *history.regulations.values())
+    act = _cite_act(history.unit, step.events, events)
+    before, now = step.before, step.after
+    has_moved_slots = (before.inside, before.tied) != (now.inside, now.tied)
+    step_differences = _difference_views(before, now, rules)
+    is_valid = not any(event.voided_by for event in act.events)
+    if is_valid and outcomes.is_due_to_typing_order(history, step):
+        same_places = now._replace(inside=before.inside, tied=before.tied, outside=before.outside)
+        step_differences = (*_difference_views(before, same_places, rules), _OUT_OF_ORDER)
+        has_moved_slots = False
+    return OutcomeAct(
+        **vars(act), total_before=step.total_before, total_after=step.total_after,
+        after_notice=step.is_after_notice, differences=step_differences,
+        decisive=tuple(r.position for r in step.events if r.position in decisive)[:3],
+        is_shared=has_moved_slots and bool(act.own and act.rivals),
     )  # fmt: skip

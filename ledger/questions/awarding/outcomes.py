@@ -6,9 +6,14 @@ declaration is an act like any other; a correction is one act of the corrector, 
 effect. Only a quota document dated before the first score counts from the start, whenever it
 was entered. An incomplete scorecard counts with its provisional total, as in the standings.
 
-A "baseline" is a moment that later outcomes are compared with. "Ceilings" close the slots of
-awards that nobody requested. Today's apply throughout: otherwise the first nomination would
-seem to take every other unit's slot.
+The units of a cluster compete by rank for each award's quota of slots; the `placing` allocates
+them. So one unit's new points can change another's outcome. A "baseline" is a moment that later
+outcomes are compared with: a unit's first score, the notice of its reviewed points, or their
+agreement. "Ceilings" close the slots of awards that nobody requested. Today's apply throughout:
+otherwise the first nomination would seem to take every other unit's slot.
+
+A party rating, given to the unit's Party organisation, is a condition for awards. A `Reckoning`
+is a read-only view of the journal at a point in time, and `@reckoned` memoises a function of it.
 """
 
 from collections import defaultdict
@@ -34,20 +39,21 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
+from ledger.aggregates.scorecard.figures import Figures
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError, Histories
 from ledger.projections.cluster_result import (
-    OF_A_UNIT,
+    UNIT_AGGREGATES,
     ClusterResult,
     MemberResult,
-    result_of,
+    result_from_histories,
 )
 from ledger.projections.entry_keys import entry_keys
-from ledger.projections.projection import carry_on
-from ledger.projections.rosters import MemberPlace, bearing_on, places
+from ledger.projections.projection import continue_fold
+from ledger.projections.rosters import MemberPlace, season_members, streams_relevant_to
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.questions.awarding.award_state import AwardState, award_state, state_outside_clusters
 from ledger.rulebook.case import Facts
@@ -60,6 +66,7 @@ ActEvents = tuple[AnyRecorded, ...]
 BaselineKind = Literal["FIRST_SCORE", "NOTICE", "AGREEMENT"]
 _BASELINES: Mapping[type, BaselineKind] = {ResultNotified: "NOTICE", ScoresAgreed: "AGREEMENT"}
 _FIGURES = itemgetter("whole_sum", "scale", "zero")
+"""Gets a scorecard's uncapped total, its full marks, and whether some criterion scored zero."""
 
 
 class AwardOutcome(NamedTuple):
@@ -104,8 +111,8 @@ class OutcomeStep(NamedTuple):
     """A command that changed a unit's outcome or points, or sent its scorecard back.
 
     `events` may be about another unit. `lines` has the points that this unit gained, by
-    criterion. `late` means that it came after the unit's first notice, even if that notice was
-    voided.
+    criterion. `is_after_notice` means that it came after the unit's first notice, even if that
+    notice was voided.
     """
 
     events: tuple[AnyRecorded, ...]
@@ -114,7 +121,7 @@ class OutcomeStep(NamedTuple):
     total_before: Decimal | None
     total_after: Decimal | None
     lines: Mapping[str, Decimal]
-    late: bool
+    is_after_notice: bool
     corrector: Actor | None = None
 
     @property
@@ -133,7 +140,7 @@ class OutcomeStep(NamedTuple):
         return self.corrector or self.events[0].author
 
     @property
-    def moved(self) -> bool:
+    def changed_outcome(self) -> bool:
         """Whether the outcome changed with it; other steps only prepare a change."""
         return self.before != self.after
 
@@ -143,11 +150,11 @@ class OutcomeHistory:
     """A unit's present outcome and total, and the steps that led there from its first score.
 
     `regulations` are all that were applied on the way, by id; they name its awards and grades.
-    `counted` has the first position of each command whose first scores, such as a rival's, are
-    already included in this unit's first baseline. `moments` has the replay's state at each
-    baseline, by position. `retyped` is the state after the last correction of the self-score
-    before any review. `compared` has the state behind each adjusted baseline; only
-    `compared_outcomes` fills it.
+    `counted_positions` has the first position of each command whose first scores, such as a
+    rival's, are already included in this unit's first baseline. `snapshots` has the replay's state
+    at each baseline, by position. `corrected_snapshot` is the state after the last correction of
+    the self-score before any review. `adjusted_snapshots` has the state behind each adjusted
+    baseline; only `compared_outcomes` fills it.
     """
 
     unit: str
@@ -157,26 +164,28 @@ class OutcomeHistory:
     total: Decimal | None = None
     baselines: list[Baseline] = field(default_factory=list)
     steps: list[OutcomeStep] = field(default_factory=list)
-    counted: set[int] = field(default_factory=set)
-    moments: dict[int, KnownYear] = field(default_factory=dict, compare=False, repr=False)
-    retyped: KnownYear | None = field(default=None, compare=False, repr=False)
-    compared: dict[Baseline, KnownYear] = field(default_factory=dict, compare=False, repr=False)
+    counted_positions: set[int] = field(default_factory=set)
+    snapshots: dict[int, SeasonSnapshot] = field(default_factory=dict, compare=False, repr=False)
+    corrected_snapshot: SeasonSnapshot | None = field(default=None, compare=False, repr=False)
+    adjusted_snapshots: dict[Baseline, SeasonSnapshot] = field(
+        default_factory=dict, compare=False, repr=False
+    )
 
     def baseline(self, kind: BaselineKind) -> Baseline | None:
         """Return the first baseline of a kind."""
         return next((baseline for baseline in self.baselines if baseline.kind == kind), None)
 
-    def since(self, baseline: Baseline) -> list[OutcomeStep]:
+    def steps_since(self, baseline: Baseline) -> list[OutcomeStep]:
         """Return the steps after a baseline."""
         return [step for step in self.steps if step.position > baseline.position]
 
     def causes(self, baseline: Baseline) -> list[OutcomeStep]:
         """Return the steps after a baseline, if they led to another outcome."""
-        return [] if baseline.outcome == self.outcome else self.since(baseline)
+        return [] if baseline.outcome == self.outcome else self.steps_since(baseline)
 
 
 @dataclass(frozen=True)
-class KnownYear:
+class SeasonSnapshot:
     """A snapshot of the replay: the cluster results that the events seen so far give.
 
     It covers one cluster and those that ever shared a member with it. `streams` has, by unit,
@@ -193,13 +202,15 @@ class KnownYear:
     results: Sequence[ClusterResult] = ()
     ceilings: Mapping[str, Mapping[str, int]] | None = field(default_factory=dict)
 
-    def after(self, updates: Histories, cards: Mapping[str, CardDraft] | None = None) -> KnownYear:
+    def with_histories(
+        self, updates: Histories, cards: Mapping[str, CardDraft] | None = None
+    ) -> SeasonSnapshot:
         """Return a copy with updated histories of some streams; untouched members are reused."""
         season, histories = self.season, {**self.histories, **updates}
         stream = Season.stream_id(season)
         guidance_stream = Guidance.stream_id(season)
         year = Season.folded(stream, histories[stream])
-        rules = self.regulations.of(year, year.within(self.on))
+        rules = self.regulations.for_season(year, year.clamp_date(self.on))
         names = {*updates}
         touched_units = [
             unit
@@ -211,25 +222,28 @@ class KnownYear:
             for unit in touched_units
             for key in (stream, *self.streams[unit])
         }
+        # Recompute each touched unit by itself, outside any cluster; then the clusters' results.
         alone = [MemberPlace(unit, None) for unit in touched_units]
         units = {
             **self.units,
-            **result_of(season, "", alone, rules, unit_histories, cards=cards).units,
+            **result_from_histories(season, "", alone, rules, unit_histories, cards=cards).units,
         }
         results = self.results
         if any(kind.owns(key) for key in updates for kind in (Season, Cluster, Guidance)):
+            # Rules, members or quotas may have changed, so every cluster's result is built anew.
             guidance = Guidance.folded(guidance_stream, histories.get(guidance_stream, ()))
             clusters = (Cluster.folded(key, h) for key, h in histories.items() if Cluster.owns(key))
             ceilings = self.ceilings or {}
             results = [
                 ClusterResult(
-                    cluster=cluster.code(1), rules=rules, guidance=guidance, units=units,
-                    members=places(cluster, year, self.on),
-                    ceilings=ceilings.get(cluster.code(1), {}),
+                    cluster=(code := Cluster.part(cluster.stream, "cluster")),
+                    rules=rules, guidance=guidance, units=units,
+                    members=season_members(cluster, year, self.on), ceilings=ceilings.get(code, {}),
                 )
                 for cluster in clusters
                 if cluster.council == year.council
             ]  # fmt: skip
+        # Give each new or touched result its own members. The others keep their cached placing.
         results = [
             replace(result, units={unit: units[unit] for unit, _ in result.members})
             if result.units is units or not result.units.keys().isdisjoint(touched_units)
@@ -238,65 +252,41 @@ class KnownYear:
         ]
         return replace(self, histories=histories, units=units, results=results)
 
-    def changed_since(self, earlier: KnownYear) -> Collection[str]:
+    def changed_since(self, earlier: SeasonSnapshot) -> Collection[str]:
         """Return the units whose outcome or cluster may differ from an earlier snapshot."""
         rosters = ([(r.cluster, r.members) for r in side.results] for side in (self, earlier))
         if ne(*rosters):
             return self.units
         units = {u for u, member in self.units.items() if member is not earlier.units.get(u)}
         for result, old_result in zip(self.results, earlier.results, strict=True):
-            if result is not old_result and (result.is_placed or old_result.is_placed):
+            if result is not old_result and (result.needs_placing or old_result.needs_placing):
                 units.update(result.units)
         return units
 
-    def home(self, unit: str) -> ClusterResult | None:
+    def cluster_result_of(self, unit: str) -> ClusterResult | None:
         """Return the result of a unit's current cluster, or else of the one it left last."""
         homes = (result for result in self.results if unit in result.units)
         return max(homes, key=lambda r: (r.left_on[unit] or date.max, r.cluster), default=None)
 
     def state(self, unit: str) -> AwardState:
         """Return a unit's award state."""
-        home = self.home(unit)
+        home = self.cluster_result_of(unit)
         return award_state(home, unit) if home else state_outside_clusters(self.units[unit])
 
     def outcome(self, unit: str) -> AwardOutcome:
         """Return what a unit may get and gets."""
-        member, home = self.units[unit], self.home(unit)
-        award, rules = member.award, member.rules
-        stays = home is not None and home.left_on[unit] is None
-        if home and stays and home.is_placed:
-            home = home.as_asked if self.ceilings is None else home
-            chances, slots_by_award = (
-                _chances(home.placing.grounds[unit].facts, rules),
-                home.placing.awards,
-            )
-            grounds, ranks = home.placing.grounds[unit], home.placing.ranks
-            discretionary = (
-                rule.code
-                for rule in rules.awards
-                if rule.at_discretion and rule.code not in chances.open
-            )
-            sought = (
-                *chances.open,
-                *filter(grounds.admits, discretionary if unit in ranks else ()),
-            )
-            chances = chances._replace(
-                inside=tuple(
-                    code
-                    for code, slots in slots_by_award.items()
-                    if unit in slots.inside and slots.number is not None
-                ),
-                tied=tuple(
-                    code for code, slots in slots_by_award.items() if unit in slots.contending
-                ),
-                outside=_outside(unit, sought, home.placing, rules.titles),
-            )
+        member = self.units[unit]
+        home = self.cluster_result_of(unit)
+        is_member = home is not None and home.left_on[unit] is None
+        if home and is_member and home.needs_placing:
+            with_ceilings = home.as_requested if self.ceilings is None else home
+            chances = _chances_in_placing(unit, with_ceilings.placing, member.rules)
         else:
-            chances = _chances(member.entrant.facts, rules)
+            chances = _chances(member.entrant.facts, member.rules)
         return chances._replace(
-            nominated=tuple(sorted(filter(award.is_nominated, award.levels))),
+            nominated=tuple(sorted(filter(member.award.is_nominated, member.award.levels))),
             granted=tuple(sorted(member.entrant.facts.holds)),
-            left=not stays,
+            left=not is_member,
         )
 
 
@@ -312,7 +302,7 @@ class ReplayedYear:
     histories: Mapping[str, OutcomeHistory]
     events: Histories
     acts: Sequence[ActEvents]
-    now: KnownYear = field(compare=False)
+    now: SeasonSnapshot = field(compare=False)
     start: ActEvents = ()
     had_slots: bool = False
 
@@ -344,14 +334,14 @@ def replayed_year(
     """Replay a cluster's season; return `cluster_outcomes` with the events behind them."""
     neighbours = dict(_neighbours(reckoning, cluster))
     streams = {
-        unit: [kind.stream_id(season, unit) for kind in OF_A_UNIT]
+        unit: [kind.stream_id(season, unit) for kind in UNIT_AGGREGATES]
         for units in neighbours.values()
         for unit in units
     }
     ratings = {
         stream
         for code in neighbours
-        for stream in bearing_on(reckoning, code, PartyRating.stream_prefix(season))
+        for stream in streams_relevant_to(reckoning, code, PartyRating.stream_prefix(season))
     }
     for stream, history in reckoning.histories(sorted(ratings)).items():
         for unit in streams.keys() & {unit for r in history for unit in r.facts.concerns()}:
@@ -366,34 +356,35 @@ def replayed_year(
         (r for past in all_histories.values() for r in past), key=attrgetter("position")
     )
 
-    of_cards = [r for r in events if Scorecard.owns(r.stream)]
-    year_state = KnownYear(season, on, reckoning.regulations, streams)
-    if awards := {
-        stream: past for stream, past in all_histories.items() if past and Award.owns(stream)
-    }:
-        today = year_state.after(
-            {stream: all_histories[stream] for stream in shared_streams} | awards
-        ).results
-        year_state = replace(year_state, ceilings={r.cluster: r.as_asked.ceilings for r in today})
+    card_events = [r for r in events if Scorecard.owns(r.stream)]
+    year_state = SeasonSnapshot(season, on, reckoning.regulations, streams)
+    awards = {stream: past for stream, past in all_histories.items() if past and Award.owns(stream)}
+    if awards:
+        shared_histories = {stream: all_histories[stream] for stream in shared_streams}
+        today = year_state.with_histories(shared_histories | awards).results
+        year_state = replace(
+            year_state, ceilings={r.cluster: r.as_requested.ceilings for r in today}
+        )
     replay = _Replay(year_state)
-    if not of_cards:
-        return ReplayedYear({}, {}, (), replay.known)
-    begins = of_cards[0].position if reviews else _end_of_reviews(of_cards)
-    older = _older_quotas(all_histories[shared_streams[1]], begins, min(r.on for r in of_cards))
+    if not card_events:
+        return ReplayedYear({}, {}, (), replay.snapshot)
+    begins = card_events[0].position if reviews else _end_of_reviews(card_events)
+    guidance = all_histories[Guidance.stream_id(season)]
+    older = _older_quotas(guidance, begins, min(r.on for r in card_events))
     # The guidance comes first, since a baseline takes its position from the last event.
     start = [r for r in events if r.position < begins or r.position in older]
     start.sort(key=lambda r: not Guidance.owns(r.stream))
     later = [r for r in events if r.position >= begins and r.position not in older]
-    # What a command recorded for several bodies is an act of each, unless it is a correction.
+    # Split a command's events by on whose behalf they were recorded, unless it is a correction.
     entry_of = entry_keys(events)
     corrections = {entry_of(r) for r in later if r.corrects}
     by_act = groupby(later, lambda r: (entry_of(r), entry_of(r) in corrections or r.on_behalf_of))
     acts = [tuple(act) for _, act in by_act]
     for act in (tuple(start), *acts):
-        replay.take(act)
+        replay.apply(act)
     histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
     return ReplayedYear(
-        histories, all_histories, acts, replay.known, tuple(start), replay.had_slots
+        histories, all_histories, acts, replay.snapshot, tuple(start), replay.had_slots
     )
 
 
@@ -409,26 +400,33 @@ def compared_outcomes(
     """
     year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
     ratings = first_ratings(year.events)
-    rated_states: dict[int, KnownYear] = {}
+    rated_states: dict[int, SeasonSnapshot] = {}
 
     def as_rated(
-        baseline: Baseline, year_state: KnownYear, unit: str
-    ) -> tuple[Baseline, KnownYear]:
+        baseline: Baseline, year_state: SeasonSnapshot, unit: str
+    ) -> tuple[Baseline, SeasonSnapshot]:
         if id(year_state) not in rated_states:  # Many baselines share one moment.
             missing = {r.stream: (r,) for r in ratings if not year_state.histories.get(r.stream)}
-            rated_states[id(year_state)] = year_state.after(missing) if missing else year_state
+            rated_states[id(year_state)] = (
+                year_state.with_histories(missing) if missing else year_state
+            )
         total, rated_state = year_state.units[unit].score.figure, rated_states[id(year_state)]
         return baseline._replace(outcome=rated_state.outcome(unit), total=total), rated_state
 
     def with_baselines(history: OutcomeHistory) -> OutcomeHistory:
         unit = history.unit
-        first, *later = (as_rated(b, history.moments[b.position], unit) for b in history.baselines)
-        if history.retyped and first[0].kind == "FIRST_SCORE":
-            correction = as_rated(first[0], history.retyped, unit)
-            if not any(side.outcome.inside or side.outcome.tied for side, _ in (first, correction)):
-                first = correction
-        sides = [first, *later]
-        return replace(history, baselines=[side for side, _ in sides], compared=dict(sides))
+        adjusted_pairs = [
+            as_rated(baseline, history.snapshots[baseline.position], unit)
+            for baseline in history.baselines
+        ]
+        first, _ = adjusted_pairs[0]
+        if history.corrected_snapshot and first.kind == "FIRST_SCORE":
+            correction, correction_state = as_rated(first, history.corrected_snapshot, unit)
+            outcomes = (first.outcome, correction.outcome)
+            if not any(outcome.inside or outcome.tied for outcome in outcomes):
+                adjusted_pairs[0] = correction, correction_state
+        baselines = [baseline for baseline, _ in adjusted_pairs]
+        return replace(history, baselines=baselines, adjusted_snapshots=dict(adjusted_pairs))
 
     return {unit: with_baselines(history) for unit, history in year.histories.items()}
 
@@ -480,16 +478,18 @@ def moves_in_standings(
     year = replayed_year(reckoning, season, cluster, on, True)  # noqa: FBT003 — with reviews
     if not (year.had_slots and any(past for s, past in year.events.items() if Award.owns(s))):
         return {}
-    replay = _Replay(KnownYear(season, on, reckoning.regulations, year.now.streams, ceilings=None))
+    replay = _Replay(
+        SeasonSnapshot(season, on, reckoning.regulations, year.now.streams, ceilings=None)
+    )
     for act in (year.start, *year.acts):
-        replay.take(act)
-    return {unit: [s for s in h.steps if s.moved] for unit, h in replay.histories.items()}
+        replay.apply(act)
+    return {unit: [s for s in h.steps if s.changed_outcome] for unit, h in replay.histories.items()}
 
 
 @reckoned
 def _neighbours(reckoning: Reckoning, cluster: str) -> tuple[tuple[str, list[str]], ...]:
     """Return a cluster and all that ever shared a unit with it, each with its units."""
-    units_by_cluster = _ever_named(reckoning)
+    units_by_cluster = _units_ever_in_clusters(reckoning)
     own_units = units_by_cluster.get(cluster, set())
     return tuple(
         (code, sorted(units)) for code, units in units_by_cluster.items() if units & own_units
@@ -497,7 +497,7 @@ def _neighbours(reckoning: Reckoning, cluster: str) -> tuple[tuple[str, list[str
 
 
 @reckoned
-def _ever_named(reckoning: Reckoning) -> Mapping[str, set[str]]:
+def _units_ever_in_clusters(reckoning: Reckoning) -> Mapping[str, set[str]]:
     """Return by cluster every unit that its events have ever mentioned."""
     return {
         Cluster.part(stream, "cluster"): {unit for r in history for unit in r.facts.concerns()}
@@ -506,7 +506,10 @@ def _ever_named(reckoning: Reckoning) -> Mapping[str, set[str]]:
 
 
 def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
-    """Return the position of the first notice, agreement or replaced scorecard, else infinity."""
+    """Return the position of the first notice or agreement; infinity if reviews never end.
+
+    A scorecard that is returned, sent again or voided before that ends the reviews too.
+    """
     first_sent_at: dict[str, int] = {}
     for event in of_cards:
         kind = type(event.facts)
@@ -517,14 +520,14 @@ def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
         is_voiding = kind is EnteredInError and event.facts.position == first_sent_at.get(
             event.stream
         )
-        if is_voiding and event.corrects:
+        if is_voiding and event.corrects:  # The corrected self-score will count as the first.
             del first_sent_at[event.stream]
         elif is_resent or is_voiding or kind is ScorecardReturned or kind in _BASELINES:
             return event.position
     return inf
 
 
-def telling_events(act: ActEvents) -> ActEvents:
+def representative_events(act: ActEvents) -> ActEvents:
     """Return the events that best represent a command, without copies replayed for a late one.
 
     For a correction, these are the events whose content changed, or else its first event.
@@ -536,79 +539,93 @@ def telling_events(act: ActEvents) -> ActEvents:
 
 
 class _Replay:
-    """The mutable state of a replay: feed commands to `take`, then read `histories`."""
+    """The mutable state of a replay: feed commands to `apply`, then read `histories`."""
 
-    def __init__(self, year_state: KnownYear) -> None:
-        self.known = year_state
-        self.seen: dict[str, ActEvents] = defaultdict(tuple)
+    def __init__(self, year_state: SeasonSnapshot) -> None:
+        self.snapshot = year_state
+        self.events_by_stream: dict[str, ActEvents] = defaultdict(tuple)
         self.cards: dict[str, CardDraft] = {}
         self.figures: dict[str, tuple[dict[str, Decimal], object]] = {}
-        self.applied: dict[str, Regulation] = {}
+        self.regulations: dict[str, Regulation] = {}
         self.histories = {
-            unit: OutcomeHistory(unit, self.applied) for unit in sorted(year_state.streams)
+            unit: OutcomeHistory(unit, self.regulations) for unit in sorted(year_state.streams)
         }
         self.untouched = {*self.histories}
         self.had_slots = False
 
-    def take(self, act: ActEvents) -> None:
+    def apply(self, act: ActEvents) -> None:
         """Apply one command's events, and add the resulting steps and baselines."""
-        updates: dict[str, ActEvents] = {}
-        lines: dict[str, dict[str, Decimal]] = {}
-        by_stream = attrgetter("stream")
-        for stream, (*new,) in groupby(sorted(act, key=by_stream), by_stream):
-            matters = not Scorecard.owns(stream) or self._fold_card(stream, new, lines)
-            self.seen[stream] += tuple(new)
-            if matters:
-                updates[stream] = self.seen[stream]
-        earlier = self.known
-        if updates:
-            self.known = earlier.after(
-                self.seen if any(map(Season.owns, updates)) else updates, self.cards
-            )
-            self.had_slots |= any(result.is_placed for result in self.known.results)
+        earlier = self.snapshot
+        lines = self._advance_snapshot(act)
 
-        of_cards = [
+        card_events = [
             (Scorecard.part(event.stream, "unit"), event)
             for event in act
             if Scorecard.owns(event.stream)
         ]
         returned_units = {
             unit
-            for unit, event in of_cards
+            for unit, event in card_events
             if type(event.facts) is ScorecardReturned and not event.corrects
         }
         scored_units = {
-            unit for unit, _ in of_cards if self.known.units[unit].score.figure is not None
+            unit for unit, _ in card_events if self.snapshot.units[unit].score.figure is not None
         }
         new_units = {unit for unit in scored_units if not self.histories[unit].baselines}
-        first = bool(new_units) and lines.keys().isdisjoint(scored_units - new_units)
-        # A rank means nothing while the first scores come in, so the history of a unit to which
-        # nothing else has happened begins anew.
-        anew = self.untouched - {unit for unit in lines if lines[unit]} if first else set()
-        noted_units = {*returned_units, *lines, *self.known.changed_since(earlier)}
-        for unit in sorted(noted_units):
-            self._note(
+        is_first_score = bool(new_units) and lines.keys().isdisjoint(scored_units - new_units)
+        # A rank means nothing while the first scores come in. So each first score restarts the
+        # history of the `untouched` units, which have had only their own first score and ratings.
+        restarting_units: set[str] = set()
+        if is_first_score:
+            restarting_units = self.untouched - {unit for unit in lines if lines[unit]}
+        affected_units = {*returned_units, *lines, *self.snapshot.changed_since(earlier)}
+        for unit in sorted(affected_units):
+            self._update_history(
                 unit,
                 act,
                 lines.get(unit, {}),
-                anew=unit in anew,
+                anew=unit in restarting_units,
                 is_returned=unit in returned_units,
             )
-        for history in map(self.histories.__getitem__, anew):
-            history.counted.add(act[0].position)
-            if history.baselines:  # Once the ratings are filled in, this rival may move its place.
-                history.moments[history.baselines[0].position] = self.known
-        for unit, recorded in of_cards:
-            kind, history = _BASELINES.get(type(recorded.facts)), self.histories[unit]
-            if kind and not (recorded.corrects and history.baseline(kind)):
-                outcome_and_total = history.outcome, history.total
-                history.baselines.append(
-                    Baseline(kind, act[-1].position, recorded.on, *outcome_and_total)
-                )
-                history.moments[act[-1].position] = self.known
-                noted_units.add(unit)
-        self.untouched -= noted_units
-        self.untouched |= {unit for unit in noted_units if _is_untouched(self.histories[unit])}
+        for unit in restarting_units:
+            self._count_in_first_baseline(self.histories[unit], act)
+        for unit, event in card_events:
+            if self._add_baseline(self.histories[unit], event, position=act[-1].position):
+                affected_units.add(unit)
+        self.untouched -= affected_units
+        self.untouched |= {unit for unit in affected_units if _is_untouched(self.histories[unit])}
+
+    def _count_in_first_baseline(self, history: OutcomeHistory, act: ActEvents) -> None:
+        """Treat a command's first scores as known when a unit's own history began."""
+        history.counted_positions.add(act[0].position)
+        if history.baselines:  # Once the ratings are filled in, this rival may move its place.
+            history.snapshots[history.baselines[0].position] = self.snapshot
+
+    def _add_baseline(self, history: OutcomeHistory, event: AnyRecorded, position: int) -> bool:
+        """Add a baseline if `event` is a new notice or agreement; return whether it was added."""
+        kind = _BASELINES.get(type(event.facts))
+        if not kind or (event.corrects and history.baseline(kind)):
+            return False
+        history.baselines.append(Baseline(kind, position, event.on, history.outcome, history.total))
+        history.snapshots[position] = self.snapshot
+        return True
+
+    def _advance_snapshot(self, act: ActEvents) -> dict[str, dict[str, Decimal]]:
+        """Fold a command into the snapshot; return the points gained, by unit and criterion."""
+        updates: dict[str, ActEvents] = {}
+        lines: dict[str, dict[str, Decimal]] = {}
+        by_stream = attrgetter("stream")
+        for stream, group in groupby(sorted(act, key=by_stream), by_stream):
+            new_events = [*group]
+            matters = not Scorecard.owns(stream) or self._fold_card(stream, new_events, lines)
+            self.events_by_stream[stream] += tuple(new_events)
+            if matters:
+                updates[stream] = self.events_by_stream[stream]
+        if updates:
+            histories = self.events_by_stream if any(map(Season.owns, updates)) else updates
+            self.snapshot = self.snapshot.with_histories(histories, self.cards)
+            self.had_slots |= any(result.needs_placing for result in self.snapshot.results)
+        return lines
 
     def _fold_card(
         self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
@@ -617,30 +634,24 @@ class _Replay:
 
         The points gained by criterion are written to `lines`, under the unit's code.
         """
-        old_points, before = self.figures.get(stream, ({}, None))
+        old_points, old_figures = self.figures.get(stream, ({}, None))
         card = self.cards.get(stream) or CardDraft(stream)
-        card = cast("CardDraft", carry_on(card, self.seen[stream], new))
+        card = cast("CardDraft", continue_fold(card, self.events_by_stream[stream], new))
         card.finish()
-        new_points = card.latest()
+        new_points = card.latest_points()
         row = card.rows[SCORE.name].get((card.season, card.unit))
-        score = SCORE.by_name(row) if row and card.at else None
-        by_lines = any(rules.tie_criteria for rules in self.applied.values())
-        ties = new_points if score and by_lines else None
-        figures = score and (_FIGURES(score), not score["layer"], ties)
-        self.cards[stream], self.figures[stream] = card, (new_points, figures)
+        score = SCORE.by_name(row) if row and card.last_position else None
+        criteria_break_ties = any(rules.tie_criteria for rules in self.regulations.values())
+        tie_points = new_points if score and criteria_break_ties else None
+        # All that this scorecard contributes to the result; it is only compared, never read.
+        figures = score and (_FIGURES(score), not score["layer"], tie_points)
+        self.cards[stream] = card
+        self.figures[stream] = new_points, figures
         if new_points != old_points:
-            deltas = (
-                (code, new_points.get(code, Decimal(0)) - old_points.get(code, 0))
-                for code in {**old_points, **new_points}
-            )
-            lines[card.unit] = changes = {
-                criterion: points for criterion, points in deltas if points
-            }
-            if not changes.keys() <= card.card.leaves.keys():
-                lines[card.unit] = _by_group(card.card.groups, changes)
-        return figures != before
+            lines[card.unit] = _point_changes(card.card, old_points, new_points)
+        return figures != old_figures
 
-    def _note(
+    def _update_history(
         self,
         unit: str,
         act: ActEvents,
@@ -651,40 +662,53 @@ class _Replay:
     ) -> None:
         """Add a step to a unit's history if anything changed, or begin it with the first score.
 
-        `anew`: the history begins again, with the state after this act.
+        `anew`: the history begins again, with the state after this act. A correction that leaves
+        the unit without a score, before any notice or agreement, clears the history.
         """
-        member, history = self.known.units[unit], self.histories[unit]
-        outcome, total = self.known.outcome(unit), member.score.figure
-        self.applied[member.rules.id] = member.rules
+        member, history = self.snapshot.units[unit], self.histories[unit]
+        outcome, total = self.snapshot.outcome(unit), member.score.figure
+        self.regulations[member.rules.id] = member.rules
         if lines or is_returned or (outcome, total) != (history.outcome, history.total):
             corrector = next((r.corrects.by for r in act if r.corrects and not r.makes_room), None)
             if corrector and total is None and not history.baselines[1:]:
                 history.baselines, history.steps = [], []  # the card was another unit's
-                history.retyped = None
+                history.corrected_snapshot = None
             elif history.baselines and not anew:
-                late = history.baseline("NOTICE") is not None
-                change = history.outcome, outcome, history.total, total
-                history.steps.append(
-                    OutcomeStep(telling_events(act), *change, lines, late, corrector)
-                )
-                card = self.seen.get(Scorecard.stream_id(self.known.season, unit), ())
-                kinds = {type(r.facts) for r in card}
-                if (
-                    lines
-                    and total is not None
-                    and EnteredInError in kinds
-                    and ReviewOpened not in kinds
-                ):
-                    history.retyped = self.known
+                is_after_notice = history.baseline("NOTICE") is not None
+                step = OutcomeStep(
+                    events=representative_events(act), before=history.outcome, after=outcome,
+                    total_before=history.total, total_after=total, lines=lines,
+                    is_after_notice=is_after_notice, corrector=corrector,
+                )  # fmt: skip
+                history.steps.append(step)
+                if lines and total is not None and self._is_corrected_before_review(unit):
+                    history.corrected_snapshot = self.snapshot
             elif total is not None:
                 last = act[-1]
                 history.baselines = [
                     Baseline("FIRST_SCORE", last.position, last.on, outcome, total)
                 ]
-                history.moments = {last.position: self.known}
+                history.snapshots = {last.position: self.snapshot}
         history.outcome, history.total = outcome, total
-        if home := self.known.home(unit):
+        if home := self.snapshot.cluster_result_of(unit):
             history.cluster = home.cluster
+
+    def _is_corrected_before_review(self, unit: str) -> bool:
+        """Return whether a unit's scorecard has an error declaration, and no review so far."""
+        card_events = self.events_by_stream.get(Scorecard.stream_id(self.snapshot.season, unit), ())
+        kinds = {type(event.facts) for event in card_events}
+        return EnteredInError in kinds and ReviewOpened not in kinds
+
+
+def _point_changes(
+    card: Figures, old_points: Mapping[str, Decimal], new_points: Mapping[str, Decimal]
+) -> dict[str, Decimal]:
+    """Return the points gained or lost by criterion, or by group where a group's points changed."""
+    changes = {}
+    for code in {**old_points, **new_points}:
+        if change := new_points.get(code, Decimal(0)) - old_points.get(code, 0):
+            changes[code] = change
+    return changes if changes.keys() <= card.leaves.keys() else _by_group(card.groups, changes)
 
 
 def _is_untouched(history: OutcomeHistory) -> bool:
@@ -695,10 +719,32 @@ def _is_untouched(history: OutcomeHistory) -> bool:
     )
 
 
-def _outside(
+def _chances_in_placing(unit: str, placing: Placing, rules: Regulation) -> AwardOutcome:
+    """Return `_chances`, with the quotas that the unit is inside, tied for or outside."""
+    grounds = placing.grounds[unit]
+    chances = _chances(grounds.facts, rules)
+    sought_awards = [*chances.open]
+    if unit in placing.ranks:  # A ranked unit also competes for awards that nobody requests.
+        discretionary = (rule.code for rule in rules.awards if rule.at_discretion)
+        further_awards = (code for code in discretionary if code not in chances.open)
+        sought_awards += filter(grounds.qualifies_for, further_awards)
+    awards = placing.awards.items()
+    return chances._replace(
+        inside=tuple(
+            code for code, slots in awards if unit in slots.inside and slots.number is not None
+        ),
+        tied=tuple(code for code, slots in awards if unit in slots.contending),
+        outside=_missed_quotas(unit, sought_awards, placing, rules.titles),
+    )
+
+
+def _missed_quotas(
     unit: str, awards: Iterable[str], placing: Placing, titles: Collection[str]
 ) -> tuple[str, ...]:
-    """Return those of `awards` whose quota a unit misses, unless it has a slot for a higher one."""
+    """Return those of `awards` whose quota a unit misses.
+
+    A slot or an open tie for a higher award hides the lower awards, but never a title.
+    """
     missed_awards, has_higher = [], False
     for award in awards:
         slots, is_title = placing.awards[award], award in titles
@@ -721,7 +767,8 @@ def _chances(facts: Facts, rules: Regulation) -> AwardOutcome:
         verdict = grounds.verdict(level)
         sure.add(verdict.award)
         if verdict.headline == "PENDING":
-            possible.add(grounds.at_best(level)[1])
+            _, best_award = grounds.at_best(level)  # if the missing facts turn out well
+            possible.add(best_award)
     codes = tuple(a.code for a in rules.awards if a.code in sure or a.code in possible)
     waiting = tuple(code for code in codes if code not in sure)
     return AwardOutcome(codes, waiting, grade=grade, graded=facts.grade)

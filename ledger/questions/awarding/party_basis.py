@@ -1,4 +1,8 @@
-"""Party ratings: whom they cover, why a unit has none yet, and what would do instead (R-18)."""
+"""Party ratings: whom they cover, why a unit has none yet, and what would do instead (R-18).
+
+An award may require a yearly rating of the Party organisation that covers the unit. Coverage is
+recorded as spans of days, whose `what` is the unit's code.
+"""
 
 from datetime import date
 from functools import cached_property
@@ -13,21 +17,21 @@ from ledger.ledger import Ledger
 from ledger.rulebook.eligibility import PARTY_CONDITION
 from ledger.rulebook.regulation import Regulation, regulation
 
-ACCEPTED = phrase(
+ACCEPTED_PARTY_EVIDENCE = phrase(
     "cần có kết quả xếp loại tổ chức đảng của đơn vị; hoặc văn bản của cấp ủy có thẩm quyền "
     "xác nhận tổ chức đảng khác bao gồm đơn vị, hay xếp loại của tổ chức đó áp dụng cho "
     "đơn vị; hoặc quyết định của Hội đồng thay điều kiện này"
 )
 
 
-class PartyBases:
+class MissingRatingExplainer:
     """The party organisations of a season at a point in time, read once for any number of units."""
 
     def __init__(self, ledger: Ledger, season: str, cut: Cut) -> None:
         """Take the season and the point in time; nothing is read yet."""
         self._ledger, self._season, self.cut = ledger, season, cut
 
-    def of(self, unit: str, rules: Regulation | None = None) -> str:
+    def explain(self, unit: str, rules: Regulation | None = None) -> str:
         """Explain why a unit has no party rating, and what would be accepted instead.
 
         The message lists the party organisations that covered the unit in the season, if any.
@@ -35,17 +39,20 @@ class PartyBases:
         year, organisations = self._season_and_organisations
         rules = rules or regulation()
         clause = rules.cite(PARTY_CONDITION)
-        requirement = ACCEPTED
+        requirement = ACCEPTED_PARTY_EVIDENCE
         if clause:
-            citation = both(clause if rules.is_shipped else rules.cited(clause), clause)
-            requirement = phrase("{accepted} ({clause})", accepted=ACCEPTED, clause=citation)
+            citation = both(clause if rules.is_shipped else rules.citation(clause), clause)
+            requirement = phrase(
+                "{accepted} ({clause})", accepted=ACCEPTED_PARTY_EVIDENCE, clause=citation
+            )
         first, last = year.starts_on, year.ends_on
         covering = []
         for organisation in organisations:
             for span in organisation.coverages:
                 if span.what != unit or not (first is None or span.overlaps(first, last)):
                     continue
-                english_days = f"from {span.from_day}" + f" to {span.to_day}" * bool(span.to_day)
+                english_end = f" to {span.to_day}" if span.to_day else ""
+                english_days = f"from {span.from_day}{english_end}"
                 covering.append(
                     phrase(
                         "{organisation} bao gồm đơn vị {days}",
@@ -69,7 +76,7 @@ class PartyBases:
         if self.cut.valid_on:
             return self._read()
         key = ("party organisations", self._season)
-        return self._ledger.kept.cached_result(key, self._read, at=self.cut.position)
+        return self._ledger.cache.cached_result(key, self._read, at=self.cut.position)
 
     def _read(self) -> tuple[Season, list[PartyOrganisation]]:
         of_season = Season.stream_id(self._season)

@@ -4,6 +4,11 @@ A "placing" is the allocation of awards and grades by rank. An award's "places" 
 its `number` is its quota, `inside` are the units within it, and `contending` those in an open
 tie for it. `unasked` slots stay unused because no unit was put forward. Most functions build
 Vietnamese sentences, such as «Đứng thứ 2, được xét Cờ» (ranks second, considered for the flag).
+
+Awards form a ladder, highest first. A `beside` award is a title held in addition, and a
+`lowered_only` one cannot be requested. An `unnumbered` award goes by rank but has no quota yet; an
+`on_request` one has no quota and takes only units put forward. A quota is `rounded_away` if the
+cluster's share is under one unit. `placing.grounds[unit]` holds what counts against a unit.
 """
 
 from collections.abc import Iterator, Sequence
@@ -27,7 +32,7 @@ ROUNDED_AWAY = phrase(
     "tỷ lệ tính riêng trong cụm, khối chưa đủ một suất; sổ không xác nhận được suất này"
 )
 UNVERIFIED = "chưa ghi nhận thẩm định"
-"""All that is said of points without a verification, once awards were granted on them."""
+"""«No verification recorded»: the only note on such points once awards were granted on them."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -127,7 +132,7 @@ def places_of_awards(placing: Placing, rules: Regulation) -> tuple[PlacesOfAward
             tie=places.state,
             tied=places.tied,
             order=places.order,
-            says="; ".join(_about_award(placing, award)),
+            says="; ".join(_describe_award(placing, award)),
         )
         for award in rules.awards
         if (places := placing.awards[award.code]).inside or _is_offered(award, places)
@@ -140,6 +145,7 @@ def _clause(award: AwardRule, places: AwardPlaces, rules: Regulation) -> str:
     The certificate of merit (Giấy khen) cites the quota clause, as its own is only about
     downgrades.
     """
+    # "Guided": only the annual guidance, not the regulation, gives this award a quota.
     is_guided = award.lowered_only and places.number is not None and not award.is_limited
     return (is_guided and rules.cite(clause_about("award.quota"))) or award.clause
 
@@ -158,41 +164,44 @@ def places_of_units(
     return {
         unit: PlaceOfUnit(
             rank=placing.ranks.get(unit),
-            awards=placing.gives(unit),
+            awards=placing.awards_of(unit),
             provisional=provisional,
-            says=_about_unit(placing, rules, unit),
-            tied=bool(placing.may_give(unit)),
-            gist=_about_unit(placing, rules, unit, brief=True),
+            says=_describe_unit(placing, rules, unit),
+            tied=bool(placing.tied_awards_of(unit)),
+            gist=_describe_unit(placing, rules, unit, brief=True),
         )
         for unit in units or placing.grounds
     }
 
 
-def outside_places(placing: Placing, rules: Regulation, unit: str, code: str) -> str | None:
+def why_ranked_too_low(placing: Placing, rules: Regulation, unit: str, code: str) -> str | None:
     """Return why a unit ranks too low for an award; None if it does not, or that is unknown.
 
-    A slot for a higher award also counts. The unit's own unmet conditions are not reported
-    here.
+    A unit with a slot or an open tie for a higher award does not rank too low, except for a title.
+    The unit's own unmet conditions are not reported here.
     """
     award = rules.award(code)
     if award is None or unit not in placing.ranks:
         return None
     grounds = placing.grounds[unit]
-    if not grounds.admits(code):
-        alone = UnitGrounds(grounds.facts._replace(beyond=()), rules).admits(code)
+    if not grounds.qualifies_for(code):
+        # Rank is still the reason if the unit fails only by being `beyond` a needed grade's quota.
+        would_qualify = UnitGrounds(grounds.facts._replace(beyond=()), rules).qualifies_for(code)
         beyond = [f.says for f in grounds.verdict(code).findings if f.fact == "beyond"]
         english = "The unit is outside the quota for the grade that this award needs"
-        return both(beyond[0], english_of(beyond[0]) or english) if alone and beyond else None
-    down_to = [a for a in rules.awards[: rules.rank[code] + 1] if not a.beside]
-    for higher in [award] if award.beside else down_to:
+        return (
+            both(beyond[0], english_of(beyond[0]) or english) if would_qualify and beyond else None
+        )
+    as_high = [rung for rung in rules.awards[: rules.rank[code] + 1] if not rung.beside]
+    for higher in [award] if award.beside else as_high:  # No higher award replaces a title.
         places = placing.awards[higher.code]
         has_slot = unit in (*places.inside, *places.contending)
-        if has_slot or places.unnumbered or placing.lowered.get(unit) == higher.code:
+        if has_slot or places.unnumbered or placing.lowered_from.get(unit) == higher.code:
             return None
     places = placing.awards[code]
     if not award.by_place or places.on_request or places.rounded_away:
         return None
-    holders_text = "; ".join(_about_award(placing, award))
+    holders_text = "; ".join(_describe_award(placing, award))
     return both(
         f"Đơn vị đứng thứ {placing.ranks[unit]}, ngoài số được xét theo thứ hạng: {holders_text}",
         f"The unit ranks {placing.ranks[unit]}, outside the slots that go by rank; "
@@ -204,7 +213,7 @@ def why_outside(placing: Placing, unit: str, code: str) -> str:
     """Explain why a unit is outside an award's quota: its rank, or a tie that it lost."""
     places = placing.awards[code]
     number = f"Có {places.number} suất, xét theo thứ hạng"
-    number += f", {used_places(places)}" if places.used_by else ""
+    number += f", {describe_used_places(places)}" if places.used_by else ""
     if unit not in places.tied:
         return f"{number}; đơn vị đứng thứ {placing.ranks[unit]} nên ở ngoài số này"
     tie_breaker = f"theo quy tắc: {places.source}" if places.state == "BY_RULE" else "theo quy tắc"
@@ -213,26 +222,26 @@ def why_outside(placing: Placing, unit: str, code: str) -> str:
     return f"{number}; đơn vị ngang điểm với đơn vị khác ở suất cuối và xếp sau {tie_breaker}"
 
 
-def unasked_places(placing: Placing, code: str) -> str:
-    """Return in words how many places of an award nobody asked for."""
+def describe_unasked_places(placing: Placing, code: str) -> str:
+    """Return in words how many slots of an award stay unused because no unit was put forward."""
     never = "chưa" if placing.may_grow else "không"
     return f"{placing.awards[code].unasked} suất {never} có đơn vị được xét"
 
 
-def used_places(places: AwardPlaces) -> str:
-    """Return in words how many places of an award went to units with a higher place."""
+def describe_used_places(places: AwardPlaces) -> str:
+    """Return in words how many slots of an award went to units that also have a higher slot."""
     return f"{len(places.used_by)} suất đã tặng cho {', '.join(places.used_by)}"
 
 
-def excess(placing: Placing, code: str) -> str:
+def quota_excess_message(placing: Placing, code: str) -> str:
     """Return a message if an award was granted more often than its quota allows; otherwise ""."""
-    places, grant_count = placing.awards[code], len(placing.granted(code))
+    places, grant_count = placing.awards[code], len(placing.units_granted(code))
     if places.limit is None or grant_count <= (quota := places.limit + places.unasked):
         return ""
     return f"có {quota} suất, đã tặng {grant_count}"
 
 
-def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
+def _describe_award(placing: Placing, award: AwardRule) -> Iterator[str]:
     """Yield the phrases that describe an award's quota and who fills it."""
     places = placing.awards[award.code]
     if places.unnumbered:
@@ -243,24 +252,25 @@ def _about_award(placing: Placing, award: AwardRule) -> Iterator[str]:
         return
     if places.on_request:
         yield "không có số lượng được giao, chỉ xét đơn vị được suy tôn"
-        yield from [f"xét {', '.join(places.inside)}"] if places.inside else ()
+        if places.inside:
+            yield f"xét {', '.join(places.inside)}"
         return
     quota = (places.number or 0) + places.unasked
     number = "không giới hạn số lượng" if places.number is None else f"có {quota} suất"
-    yield excess(placing, award.code) or number
+    yield quota_excess_message(placing, award.code) or number
     if places.unasked:
-        yield unasked_places(placing, award.code)
+        yield describe_unasked_places(placing, award.code)
     if places.used_by:
-        yield used_places(places)
+        yield describe_used_places(places)
     if places.inside:
         yield f"xét {', '.join(places.inside)}"
     elif not (places.contending or places.used_by) and (places.number or not places.unasked):
         yield "không có đơn vị nào" if places.settled else "chưa xác định được đơn vị"
-    yield from _moved_up(placing, award.code, list(places.moved_up))
-    yield from _tie(places)
+    yield from _describe_moved_up(placing, award.code, list(places.moved_up))
+    yield from _describe_tie(places)
 
 
-def _tie(places: AwardPlaces) -> Iterator[str]:
+def _describe_tie(places: AwardPlaces) -> Iterator[str]:
     if places.tied:
         tie_breaker = f": {places.source}" if places.state == "BY_RULE" else ""
         tie_breaker = f": {', '.join(places.order)}" if places.order else tie_breaker
@@ -269,7 +279,7 @@ def _tie(places: AwardPlaces) -> Iterator[str]:
         yield f"{', '.join(places.contending)} còn chờ phân định ở mức trên"
 
 
-def _moved_up(placing: Placing, code: str, units: Sequence[str]) -> Iterator[str]:
+def _describe_moved_up(placing: Placing, code: str, units: Sequence[str]) -> Iterator[str]:
     """Yield a phrase naming the better-ranked units whose slots passed to `units`, if any."""
     moved_up = placing.awards[code].moved_up
     if out := dict.fromkeys(other for unit in units for other in moved_up.get(unit, ())):
@@ -283,14 +293,14 @@ def _why_out(placing: Placing, unit: str, code: str) -> str:
         return "bị loại"
     if headline == "DEFERRED":
         return "chưa được xét"
-    return "bị hạ mức" if unit in placing.lowered else "không đủ điều kiện"
+    return "bị hạ mức" if unit in placing.lowered_from else "không đủ điều kiện"
 
 
-def _about_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool = False) -> str:
+def _describe_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool = False) -> str:
     """Return a unit's place and what follows from it, such as «Đứng thứ 2, được xét Cờ»."""
     if unit not in placing.ranks:
         return "Chưa có điểm nên chưa xếp hạng"
-    parts = list(_chances(placing, rules, unit, brief=brief)) or [
+    parts = list(_describe_chances(placing, rules, unit, brief=brief)) or [
         _why_out(placing, unit, rules.awards[0].code)
     ]
     for code, places in placing.awards.items():
@@ -302,49 +312,57 @@ def _about_unit(placing: Placing, rules: Regulation, unit: str, *, brief: bool =
     return f"Đứng thứ {placing.ranks[unit]}{scale_note}, {'; '.join(parts)}"
 
 
-def _chances(  # noqa: C901, PLR0912 — one branch for each wording
+def _describe_chances(  # noqa: C901, PLR0912 — one branch for each wording
     placing: Placing, rules: Regulation, unit: str, *, brief: bool
 ) -> Iterator[str]:
     """Yield phrases on what a unit gets or may get, or else on the quotas that it misses."""
     tied_names = [a.name for a in rules.awards if unit in placing.awards[a.code].contending]
-    if is_overtaken := tied_names and placing.ties_are_overtaken:
+    is_tie_moot = tied_names and placing.ties_are_overtaken  # still open, but all slots are granted
+    if is_tie_moot:
         yield "ngang nhau ở suất cuối; đã tặng hết suất mà sổ chưa ghi thứ tự phân định"
-    elif brief and tied_names:
+    elif brief and tied_names:  # One phrase for all open ties; the full form has one for each.
         yield f"có thể được xét {', '.join(tied_names)}; ngang nhau, chờ phân định"
-    if first := placing.lowered.get(unit):
-        yield f"bị hạ mức từ {rules.award_name(first)}"
-    has_award = bool(first)
-    missed_awards: list[tuple[AwardRule, str]] = []
+    if downgraded_from := placing.lowered_from.get(unit):
+        yield f"bị hạ mức từ {rules.award_name(downgraded_from)}"
+    # Once the unit has an award of the ladder, only a title beside it can still count as missed.
+    has_award = bool(downgraded_from)
+    missed_awards: list[AwardRule] = []
     unasked_names: list[str] = []
     for award in rules.awards:
         code, places = award.code, placing.awards[award.code]
-        name = (
-            award.name
-            if places.number is None
-            else f"{award.name} (có {places.number + places.unasked} suất)"
-        )
         if unit in places.inside:
             is_pending = placing.grounds[unit].verdict(code).headline == "PENDING"
-            yield f"được xét {name}{', còn thiếu thông tin' if is_pending else ''}"
-            yield from _moved_up(placing, code, [unit])
+            pending_note = ", còn thiếu thông tin" if is_pending else ""  # "facts are missing"
+            yield f"được xét {_name_with_quota(placing, award)}{pending_note}"
+            yield from _describe_moved_up(placing, code, [unit])
             has_award |= not award.beside
         elif unit in places.contending:
-            if is_overtaken:
-                continue
-            yield from () if brief else [f"có thể được xét {name}"]
-        elif placing.grounds[unit].admits(code) and _is_offered(award, places):
+            if not (is_tie_moot or brief):
+                yield f"có thể được xét {_name_with_quota(placing, award)}"  # "may be considered"
+                yield from _describe_tie(places)
+        elif placing.grounds[unit].qualifies_for(code) and _is_offered(award, places):
+            is_outranked = places.settled or places.inside or places.contending
             if places.unnumbered and (award.beside or not has_award):
-                yield f"{award.name} chưa được giao số lượng"
+                yield f"{award.name} chưa được giao số lượng"  # "has no quota yet"
             elif places.unasked and not has_award:
                 unasked_names.append(award.name)
-            elif not places.on_request and (places.settled or places.inside or places.contending):
-                missed_awards.append((award, name))
-        if unit in (places.contending or places.tied) and not (brief and places.contending):
-            yield from _tie(places)
-    if names := [name for award, name in missed_awards if award.beside or not has_award]:
+            elif is_outranked and not places.on_request:
+                missed_awards.append(award)
+        if unit in places.tied and not places.contending:  # Tell how its tie was broken.
+            yield from _describe_tie(places)
+    if missed_awards := [award for award in missed_awards if award.beside or not has_award]:
         if not brief:
-            yield f"ngoài số lượng {', '.join(names)}"
-        elif not (tied_names or placing.gives(unit)):
+            names = ", ".join(_name_with_quota(placing, award) for award in missed_awards)
+            yield f"ngoài số lượng {names}"  # "outside the quota"
+        elif not (tied_names or placing.awards_of(unit)):
             yield "ngoài số lượng được xét"
-    elif unasked_names and not (has_award or tied_names):
+    elif unasked_names and not (has_award or tied_names):  # "not (yet) considered"
         yield f"{'chưa' if placing.may_grow else 'không'} được xét {', '.join(unasked_names)}"
+
+
+def _name_with_quota(placing: Placing, award: AwardRule) -> str:
+    """Return an award's name, followed by "(has N slots)" if it has a quota."""
+    places = placing.awards[award.code]
+    if places.number is None:
+        return award.name
+    return f"{award.name} (có {places.number + places.unasked} suất)"

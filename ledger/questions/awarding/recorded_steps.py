@@ -16,7 +16,7 @@ from ledger.aggregates.award.procedure_events import (
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.rulebook.awarding import STEP_NAMES
 
-CODES: dict[type, str] = {
+MISSING_STEP_CODES: dict[type, str] = {
     AwardNominated: "NOT_NOMINATED",
     FileReceived: "NO_FILE",
     StandardsFound: "NO_STANDARDS",
@@ -27,12 +27,12 @@ CODES: dict[type, str] = {
 """The event of each step, with the code of its absence."""
 
 
-def steps_in(events: Iterable[AnyRecorded]) -> frozenset[str]:
+def step_codes_in(events: Iterable[AnyRecorded]) -> frozenset[str]:
     """Return the codes of the steps among some events; a ballot must be the council's."""
     return frozenset(
-        CODES[type(facts)]
+        MISSING_STEP_CODES[type(facts)]
         for event in events
-        if type(facts := event.facts) in CODES
+        if type(facts := event.facts) in MISSING_STEP_CODES
         and not (type(facts) is AwardBallotRecorded and facts.voters == "CLUSTER")
     )
 
@@ -40,10 +40,10 @@ def steps_in(events: Iterable[AnyRecorded]) -> frozenset[str]:
 def unrecorded_step_codes(
     of_cluster: frozenset[str], history: Sequence[AnyRecorded], level: str
 ) -> set[str]:
-    """Return the codes of an award's steps whose absence proves nothing, so is no fault.
+    """Return the codes of the steps whose absence must not be held against the award `level`.
 
-    `of_cluster` are the steps that some unit of the cluster has. `history` is the unit's stored
-    award stream. A step that was voided there counts as known, unless a correction replaced it.
+    `of_cluster` are the steps that some unit of the cluster has; all others are returned, except
+    one that was voided, and not replaced by a correction, in the unit's award stream `history`.
     """
     replaced_at = {
         event.facts.position
@@ -54,10 +54,10 @@ def unrecorded_step_codes(
     void_steps = (
         event
         for event in history
-        if event.position in void_positions and type(event.facts) in CODES
+        if event.position in void_positions and type(event.facts) in MISSING_STEP_CODES
     )
     return (
         STEP_NAMES.keys()
         - of_cluster
-        - steps_in(event for event in void_steps if event.facts.level == level)
+        - step_codes_in(event for event in void_steps if event.facts.level == level)
     )

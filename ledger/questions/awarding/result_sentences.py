@@ -6,13 +6,13 @@ from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.questions.awarding.unit_result import UnitResult
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.plain_words import for_officials, sentence
+from ledger.questions.plain_words import reword_for_officials, sentence
 
 _NAMED_RIVALS = 6
 
 
 def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Mapping[str, str]:
-    """Return the answer without its steps, as paragraphs by their first words."""
+    """Return a result's paragraphs, keyed by their headings; the timeline is left out."""
     rules = ledger.regulations.by_id(result.regulation)
     facts = [f"đạt {viet(result.total)} điểm"] if result.total is not None else []
     facts += [f"đứng thứ {result.rank}"] if result.rank else []
@@ -25,10 +25,10 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
             f"Đơn vị {result.has}" if result.has not in result.says else "",
         ],
         "Điều chưa đạt:": [
-            f"{miss.says} ({'; '.join(map(rules.cited, miss.clauses or (None,)))})"
+            f"{miss.says} ({'; '.join(map(rules.citation, miss.clauses or (None,)))})"
             for miss in result.misses
         ],
-        "Việc chưa xong:": [f"{debt.says}: {debt.waits}" for debt in result.owed],
+        "Việc chưa xong:": [f"{debt.says}: {debt.waiting_text}" for debt in result.owed],
         "Lưu ý:": [
             *result.remarks,
             *result.open,
@@ -37,7 +37,7 @@ def result_sentences(ledger: Ledger, result: UnitResult, names: NamesView) -> Ma
         "Các đơn vị cùng xét:": ["; ".join(rivals)],
     }
     return {
-        lead: " ".join(sentence(for_officials(text, names)) for text in texts if text)
+        lead: " ".join(sentence(reword_for_officials(text, names)) for text in texts if text)
         for lead, texts in paragraphs.items()
         if any(texts)
     }

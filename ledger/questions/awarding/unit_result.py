@@ -2,17 +2,23 @@
 
 Its eligibility, its quota slot ("place") and the decisions each tell only part of that, and
 mislead when read alone. So pages, the API, the terminal and printed reports all use this query.
+
 It gives what the unit has, then its unmet conditions for the next award, or else the holder of
 the last slot and the gap in points. Ties and awaited facts are open questions, not obstacles.
 `stopped_at` names the step that the unit has not passed: nomination, ballot, proposal or
-decision. An organisation is blamed only for a recorded step. The "ladder" is the awards,
-highest first.
+decision. An organisation is blamed only for a recorded step.
+
+The "ladder" is the awards, highest first; a "rung" or "level" is one of them. A `Contender` is the
+unit competing for them, and its `placing` allots the cluster's slots. For each award, the units
+`inside` have a slot, those `contending` are tied for the last one, and `unasked` slots were
+requested by nobody. "The office" (`DISTRICT`) organises the competition, and may grant its own
+award while another authority decides on a higher one.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 from ledger.aggregates.award import AwardCancelled
 from ledger.aggregates.dispute import Dispute
@@ -23,26 +29,27 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, viet_day, viet_whole
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_around
-from ledger.projections.rosters import MemberPlace, bearing_on, departures
+from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_of_units_cluster
+from ledger.projections.rosters import MemberPlace, departures, streams_relevant_to
 from ledger.questions.answer import Answer, CutTold, Moment
 from ledger.questions.awarding.award_register import award_remarks
-from ledger.questions.awarding.background import background
+from ledger.questions.awarding.downgrades import unconfirmed_downgrade
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
-from ledger.questions.awarding.lowering import unconfirmed_lowering
 from ledger.questions.awarding.obstacles import Contender, Obstacle
 from ledger.questions.awarding.place_views import (
-    excess,
+    describe_unasked_places,
     grades_of_units,
-    unasked_places,
+    quota_excess_message,
 )
-from ledger.questions.awarding.recorded_steps import steps_in
+from ledger.questions.awarding.recorded_steps import step_codes_in
+from ledger.questions.awarding.result_remarks import result_remarks
 from ledger.questions.awarding.result_steps import ResultStep, result_steps
-from ledger.questions.owed.debts import debts_around
-from ledger.questions.owed.on_awards import Overruled, overruled_decisions
-from ledger.questions.owed.terms import Debt
+from ledger.questions.owed.debt_types import Debt
+from ledger.questions.owed.debts import debts_of_unit_cluster
+from ledger.questions.owed.on_awards import OverruledDecision, overruled_decisions
 from ledger.questions.scoring.explanation import Explanation, explanation
+from ledger.rulebook.regulation import AwardRule
 
 AwardStop = Literal["NOMINATION", "BALLOT", "PROPOSAL", "DECISION"]
 name_codes(
@@ -54,7 +61,7 @@ name_codes(
         "DECISION": "quyết định",
     },
 )
-_CLOSING = ("EXCLUDES", "DEFERS")
+_BLOCKING_EFFECTS = ("EXCLUDES", "DEFERS")
 _ENDED = {"CANCELLED": "bị hủy quyết định tặng", "DEFERRED": "có quyết định chưa xét tặng"}
 
 _DENIED = {
@@ -62,6 +69,13 @@ _DENIED = {
     "DEFERRED": "nhưng chưa được xét tặng",
     "CANCELLED": "nhưng quyết định tặng đã bị hủy",
 }
+
+
+class _Stop(NamedTuple):
+    """The step towards an award that a unit has not passed, and why, in Vietnamese."""
+
+    step: AwardStop | None
+    reason: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -136,20 +150,25 @@ def unit_result(
         reckoning = ledger.reckoning(Cut(point.position, valid_on))
         open_debts = _unit_debts(ledger, reckoning, season, unit)
         return UnitResult(
-            as_of=point, valid_on=valid_on, owed=open_debts, **_fields(reckoning, season, unit)
+            as_of=point,
+            valid_on=valid_on,
+            owed=open_debts,
+            **_result_fields(reckoning, season, unit),
         )
     return result_on_card(ledger, card)
 
 
-def result_in(reckoning: Reckoning, point: CutTold, season: str, unit: str) -> UnitResult:
+def unit_result_in(reckoning: Reckoning, point: CutTold, season: str, unit: str) -> UnitResult:
     """Return a unit's result from a reckoning, without the steps and debts."""
-    return UnitResult(as_of=point, valid_on=reckoning.valid_on, **_fields(reckoning, season, unit))
+    return UnitResult(
+        as_of=point, valid_on=reckoning.valid_on, **_result_fields(reckoning, season, unit)
+    )
 
 
 def result_on_card(ledger: Ledger, card: Explanation) -> UnitResult:
     """Return a unit's result, given the explanation of its whole scorecard at a point in time."""
     reckoning = ledger.reckoning(Cut(card.as_of.position, card.valid_on))
-    fields = _fields(reckoning, card.season, card.unit)
+    fields = _result_fields(reckoning, card.season, card.unit)
     obstacles, behind = fields.get("obstacles", ()), fields.get("background", ())
     steps = result_steps(ledger, reckoning, card, fields["cluster"], obstacles, behind)
     open_debts = _unit_debts(ledger, reckoning, card.season, card.unit)
@@ -159,18 +178,23 @@ def result_on_card(ledger: Ledger, card: Explanation) -> UnitResult:
 
 
 def _unit_debts(ledger: Ledger, reckoning: Reckoning, season: str, unit: str) -> tuple[Debt, ...]:
-    return tuple(d for d in debts_around(reckoning, season, ledger.today(), unit) if d.unit == unit)
+    return tuple(
+        debt
+        for debt in debts_of_unit_cluster(reckoning, season, ledger.today(), unit)
+        if debt.unit == unit
+    )
 
 
 @reckoned
-def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
+def _result_fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
     """Return the fields of `UnitResult`, except for the steps, debts and point in time."""
     year = reckoning.state(Season, season, undated=True)
-    rules = reckoning.regulations.of(year, reckoning.valid_on or date.max)
-    home = result_around(reckoning, season, unit, rules)
+    rules = reckoning.regulations.for_season(year, reckoning.valid_on or date.max)
+    home = result_of_units_cluster(reckoning, season, unit, rules)
     result = home or result_among(reckoning, season, NO_CLUSTER, [MemberPlace(unit, None)], rules)
-    standing = _Standing(
-        Contender(result.as_asked, unit), overruled_decisions(reckoning, result.units[unit].award)
+    standing = _ResultExplainer(
+        Contender(result.as_requested, unit),
+        overruled_decisions(reckoning, result.units[unit].award),
     )
     fields = {
         "season": season, "unit": unit, "cluster": result.cluster or None, "regulation": rules.id,
@@ -178,7 +202,7 @@ def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         "conflicts": conflicts_in(reckoning, season, [unit])[unit],
         "layer": result.scores[unit].layer,
         "unverified": standing.member.facts.points_provisional
-        and bool(standing.among.placing.holders),
+        and bool(standing.contender.placing.holders),
     }  # fmt: skip
     if not home and unit in departures(reckoning, season):
         says = "đã rời cụm, khối nên không được xếp hạng, bình xét"
@@ -186,9 +210,13 @@ def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
             "award": standing.granted,
             "left": True,
             "says": says,
-            "has": standing.has if standing.granted else says,
+            "has": standing.holdings_text if standing.granted else says,
         }
-    streams = bearing_on(reckoning, result.cluster, Dispute.stream_prefix(season)) if home else ()
+    streams = (
+        streams_relevant_to(reckoning, result.cluster, Dispute.stream_prefix(season))
+        if home
+        else ()
+    )
     disputes = (Dispute.folded(*pair) for pair in reckoning.histories(streams).items())
     pending = (d.matter for d in disputes if d.is_with_cluster or d.is_with_council)
     claims = {
@@ -197,15 +225,18 @@ def _fields(reckoning: Reckoning, season: str, unit: str) -> Mapping[str, Any]:
         if matter and matter.unit == unit
     }
     says = standing.says + standing.provisional_total
-    behind = [*background(reckoning, standing.among, standing.award, standing.wanted)]
+    behind = [*result_remarks(reckoning, standing.contender, standing.award, standing.next_level)]
     return fields | {
-        "rank": standing.among.placing.ranks.get(unit) if home else None, "award": standing.award,
-        "by_rules": standing.by_rules, "wanted": standing.wanted,
+        "rank": standing.contender.placing.ranks.get(unit) if home else None,
+        "award": standing.award,
+        "by_rules": standing.by_rules, "wanted": standing.next_level,
         "provisional": standing.provisional,
-        "says": says, "has": says if standing.has == standing.says else standing.has,
-        "stopped_at": standing.stop(standing.wanted)[0], "obstacles": standing.obstacles,
-        "otherwise": standing.otherwise, "misses": standing.misses,
-        "open": (*dict.fromkeys(standing.open()), *claims),
+        "says": says,
+        "has": says if standing.holdings_text == standing.says else standing.holdings_text,
+        "stopped_at": standing.stopping_step(standing.next_level).step,
+        "obstacles": standing.obstacles,
+        "otherwise": standing.has_other_choice, "misses": standing.misses,
+        "open": (*dict.fromkeys(standing.open_questions()), *claims),
         "remarks": (*standing.remarks(), *dict.fromkeys(fact.says for fact in behind)),
         "background": tuple(sorted({position for fact in behind for position in fact.positions})),
         "rivals": (*standing.rivals(),), "taken_by": standing.taken_by,
@@ -217,26 +248,29 @@ def _gists(obstacles: Sequence[Obstacle]) -> str:
 
 
 def _no_award_text(negation: str) -> str:
-    """Return the phrase "not awarded"; it says "annual", as campaign awards are not recorded."""
+    """Return the phrase "not yet awarded" for «chưa», or "not awarded" for «không».
+
+    The latter names the annual awards, as campaign awards are not recorded.
+    """
     return f"{negation} được khen thưởng{' tổng kết năm' if negation == 'không' else ''}"
 
 
-class _Standing:
-    """Compares what the rules give a unit with what was decided, and describes both.
+class _ResultExplainer:
+    """Compares what the rules give a unit with what was decided, and describes both in Vietnamese.
 
-    `by_rules` is the award that its rank earns, `granted` the one decided, and `wanted` the one
-    whose absence must be explained. `denial` says why it was refused `by_rules`. `undue` says
-    why the rules do not support its grant. `barred` are the obstacles to even the lowest award.
-    `is_due` means that the rules give it `wanted`; `instead` then says what people chose.
+    `by_rules` is the award that its rank earns, `granted` the one decided, and `next_level` the one
+    whose absence must be explained. `denial` says why it was refused `by_rules`. `grant_obstacles`
+    say why the rules do not support its grant, and `blocking_obstacles` bar even the lowest award.
+    `is_due` means that the rules give it `next_level`; `other_choice` then says what people chose.
     """
 
-    def __init__(self, contender: Contender, upheld: Sequence[Overruled]) -> None:
+    def __init__(self, contender: Contender, upheld: Sequence[OverruledDecision]) -> None:
         self.overruled = {ruling.level: ruling.says for ruling in upheld if ruling.is_grant}
-        self.among, self.rules, self.unit = contender, contender.rules, contender.unit
+        self.contender, self.rules, self.unit = contender, contender.rules, contender.unit
         self.member, self.places = contender.result.units[self.unit], contender.placing.awards
         self.grants = contender.result.highest_decided
         self.proposed = self._last_proposal()
-        self.granted, self.by_rules = self.grants[self.unit], contender.sure
+        self.granted, self.by_rules = self.grants[self.unit], contender.sure_rung
         self.denial = "" if self.granted or not self.by_rules else self._denial(self.by_rules)
         self.award = self.granted or (None if self.denial else self.by_rules)
         self.ties = [c for c, places in self.places.items() if self.unit in places.contending]
@@ -245,169 +279,225 @@ class _Standing:
         )
         self.is_scored = self.unit in contender.placing.ranks
 
-        is_passed_over = self.stop(self.by_rules)[0] in {"NOMINATION", "BALLOT"}
-        is_below = self.by_rules and not contender.covers(self.award, self.by_rules)
-        next_level = contender.above(self.award)
-        if is_below or (is_passed_over and not self.granted):
-            next_level = self.by_rules
-        self.undue = self._undue()
-        if self.undue and not (next_level and self.member.is_up_for(next_level)):
-            next_level = self.granted
+        self.grant_obstacles = self._find_grant_obstacles()
         tied_level = next((code for code in contender.ladder if code in self.ties), None)
-        self.is_tied = bool(tied_level and not contender.covers(self.award, tied_level))
-        self.wanted = next_level = tied_level if self.is_tied else next_level
-        self.is_due = bool(next_level and contender.covers(self.by_rules, next_level))
-        self.instead = self._instead(next_level) if next_level and self.is_due else ""
-        self.otherwise = bool(self.instead)
-        self.obstacles: tuple[Obstacle, ...] = ()
+        self.is_tied = bool(tied_level and not contender.is_at_least(self.award, tied_level))
+        self.next_level = next_level = tied_level if self.is_tied else self._level_to_explain()
+        self.is_due = bool(next_level and contender.is_at_least(self.by_rules, next_level))
+        self.other_choice = (
+            self._describe_other_choice(next_level) if next_level and self.is_due else ""
+        )
+        self.has_other_choice = bool(self.other_choice)
         lowest = next(reversed(contender.ladder), None)
-        self.barred = contender.unmet(lowest, _CLOSING) if lowest and self.rules.awards else []
-        if next_level and not (self.is_due or self.is_tied):
-            self.obstacles = (
-                *(self.undue if next_level == self.granted else contender.obstacles(next_level)),
-            )
-        elif not next_level:
-            self.obstacles = (*self.barred,)
-        self.misses = self.obstacles
-        if next_level and self.obstacles and next_level != self.granted and not self.barred:
-            self.misses = (*contender.misses(next_level),)
+        self.blocking_obstacles = (
+            contender.unmet_conditions(lowest, _BLOCKING_EFFECTS)
+            if lowest and self.rules.awards
+            else []
+        )
+        self.obstacles = tuple(self._find_obstacles())
+        self.misses = self._find_misses()
 
-    def _instead(self, code: str) -> str:
+    def _level_to_explain(self) -> str | None:
+        """Return the award to explain when no tie is open above the unit's own.
+
+        That is an unsupported grant, unless the unit is a candidate for the award that it misses.
+        It misses the award that it earned but did not get, or else the next higher one.
+        """
+        is_passed_over = self.stopping_step(self.by_rules).step in {"NOMINATION", "BALLOT"}
+        is_below = self.by_rules and not self.contender.is_at_least(self.award, self.by_rules)
+        missed_level = self.contender.next_rung(self.award)
+        if is_below or (is_passed_over and not self.granted):
+            missed_level = self.by_rules
+        if not self.grant_obstacles:
+            return missed_level
+        is_candidate = missed_level and self.member.is_candidate_for(missed_level)
+        return missed_level if is_candidate else self.granted
+
+    def _find_obstacles(self) -> Sequence[Obstacle]:
+        """Return what keeps the unit from `next_level`, or from any award if there is none."""
+        if not self.next_level:
+            return self.blocking_obstacles
+        if self.is_due or self.is_tied:  # Only people's choice, or the tie, is in the way.
+            return ()
+        if self.next_level == self.granted:
+            return self.grant_obstacles
+        return self.contender.obstacles(self.next_level)
+
+    def _find_misses(self) -> tuple[Obstacle, ...]:
+        """Return the obstacles, and the gap to a slot if that would remain once they were met."""
+        if not self.next_level or self.next_level == self.granted:
+            return self.obstacles
+        if self.blocking_obstacles or not self.obstacles:
+            return self.obstacles
+        return tuple(self.contender.all_obstacles(self.next_level))
+
+    def _describe_other_choice(self, code: str) -> str:
         """Return what people chose in place of an award that the rules give the unit."""
         held_level, rules = self.granted, self.rules
         if held_level and not rules.awards:
             return "quyết định xếp loại thấp hơn"
-        if self.stop(code)[0] == "NOMINATION" and (nomination := self.member.award.nominated):
+        nomination = self.member.award.nominated
+        if self.stopping_step(code).step == "NOMINATION" and nomination:
             return f"mức đã suy tôn là {self._name(nomination)}"  # perhaps rightly, on its day
-        if reason := self._denial(code) or self.stop(code)[1]:
+        if reason := self._denial(code) or self.stopping_step(code).reason:
             return reason
         is_by_grantor = (
-            held_level and self._number(code) and rules.grantor(held_level) == rules.grantor(code)
+            held_level and self._quota(code) and rules.grantor(held_level) == rules.grantor(code)
         )
         return "quyết định tặng mức thấp hơn" if is_by_grantor else ""
 
     def _last_proposal(self) -> str | None:
-        """Return the last proposal on the ladder; one for the office's own award replaces none."""
-        levels = [level for _, level in self.member.award.proposals if level in self.among.ladder]
+        """Return the ladder award last proposed for the unit; the office's own only if no other."""
+        levels = [
+            level for _, level in self.member.award.proposals if level in self.contender.ladder
+        ]
         above = [level for level in levels if self.rules.grantor(level) != "DISTRICT"]
         return next(reversed(above or levels), None)
 
-    def _number(self, code: str) -> int | None:
+    def _quota(self, code: str) -> int | None:
         """Return an award's quota; None if it has none, or none is set yet."""
-        is_set = code in self.places and code not in self.among.unnumbered
+        is_set = code in self.places and code not in self.contender.awards_without_quota
         return self.places[code].number if is_set else None
 
     def _holders(self, code: str) -> list[str]:
-        units = self.among.result.counted
+        units = self.contender.result.members_using_slots
         return [u for u in units if code in {self.grants[u], *units[u].entrant.facts.holds}]
 
     def _is_full(self, code: str) -> bool:
-        return 0 < (self._number(code) or 0) <= len(self._holders(code))
+        return 0 < (self._quota(code) or 0) <= len(self._holders(code))
 
-    def _undue(self) -> list[Obstacle]:
+    def _find_grant_obstacles(self) -> list[Obstacle]:
         """Return why the rules do not give the unit what it was granted; empty if they do."""
-        held_level, contender = self.granted, self.among
+        held_level, contender = self.granted, self.contender
         if not held_level or any(
-            contender.covers(code, held_level) for code in (self.by_rules, *self.ties)
+            contender.is_at_least(code, held_level) for code in (self.by_rules, *self.ties)
         ):
             return []
-        if held_level not in (
+        contested_levels = (
             *self.rules.requestable,
             *self.rules.grade_rank,
-            *contender.result.numbered,
-        ):
-            return contender.unmet(held_level, _CLOSING)
-        is_lowered = unconfirmed_lowering(contender.result, self.unit, held_level)
-        return (
-            contender.unmet(held_level, _CLOSING) if is_lowered else contender.obstacles(held_level)
+            *contender.result.limited_awards,
         )
+        is_contested = held_level in contested_levels
+        if is_contested and not unconfirmed_downgrade(contender.result, self.unit, held_level):
+            return contender.obstacles(held_level)
+        return contender.unmet_conditions(held_level, _BLOCKING_EFFECTS)
 
     def _lost_ballot(self, code: str) -> str:
-        """Return which ballot on an award the unit lost; the council's overrides the cluster's."""
-        ballots = self.member.award.procedure.of(code).ballots
-        if council := ballots.get("COUNCIL"):
-            return "" if council[0] else "không đủ phiếu ở Hội đồng"
-        is_lost = "CLUSTER" in ballots and not (
-            ballots["CLUSTER"][0] or self.member.is_up_for(code)
-        )
-        return "không đủ phiếu ở cụm, khối" if is_lost else ""
+        """Say which ballot on an award the unit lost, or return "".
 
-    def stop(self, code: str | None) -> tuple[AwardStop | None, str]:
+        The cluster's counts only if the council held none, and the unit is no candidate anyway.
+        """
+        ballots = self.member.award.procedure.steps_for(code).ballots
+        has_passed = {voters: is_carried for voters, (is_carried, _) in ballots.items()}
+        if "COUNCIL" in has_passed:
+            return "" if has_passed["COUNCIL"] else "không đủ phiếu ở Hội đồng"
+        if has_passed.get("CLUSTER", True) or self.member.is_candidate_for(code):
+            return ""
+        return "không đủ phiếu ở cụm, khối"
+
+    def stopping_step(self, code: str | None) -> _Stop:
         """Return the first step towards an award that the unit has not passed, and a reason.
 
-        The reason is empty if the ledger records that step for no member of the cluster.
+        The step is None if the award is granted or no step is due. The reason is empty if only the
+        decision is missing, or no member of the cluster has a recorded proposal.
         """
-        award, result = self.member.award, self.among.result
-        if not (code and (rule := self.rules.award(code))) or award.granted(code):
-            return None, ""
+        award, result = self.member.award, self.contender.result
+        if not (code and (rule := self.rules.award(code))) or award.is_granted(code):
+            return _Stop(None)
         if decision := award.decisions.get(code):
             verb = "không tặng" if decision.outcome == "REFUSED" else "chưa xét tặng"
             says = "quyết định tặng đã bị hủy" if decision.cancelled else f"đã có quyết định {verb}"
-            return "DECISION", says
+            return _Stop("DECISION", says)
         if lost_ballot := self._lost_ballot(code):
-            return "BALLOT", lost_ballot
-        grounds = self.among.placing.grounds.get(self.unit)
+            return _Stop("BALLOT", lost_ballot)
+        grounds = self.contender.placing.grounds.get(self.unit)
         is_deferred = grounds and grounds.verdict(code).headline == "DEFERRED"
-        # The office's own award often comes first, and closes the way to no other.
+        is_decided = self._is_cluster_decided(rule)
+        negation = "không" if is_decided and not is_deferred else "chưa"  # "not", or "not yet"
+        as_high = [rung for rung in self.contender.ladder if self.contender.is_at_least(rung, code)]
+        is_candidate = any(map(self.member.is_candidate_for, as_high))
+        if "NOMINATED" in rule.before and result.has_nominations and not is_candidate:
+            return _Stop("NOMINATION", self._why_not_nominated(code, negation))
+        needs_proposal = is_candidate and "PROPOSED" in rule.before
+        are_proposals_due = self._is_proposed_for_any_unit(code) or needs_proposal or self.proposed
+        if are_proposals_due and self.proposed not in as_high:
+            return _Stop("PROPOSAL", self._why_not_proposed(rule, negation, is_decided=is_decided))
+        return _Stop("DECISION" if is_candidate or is_decided else None)
+
+    def _is_cluster_decided(self, rule: AwardRule) -> bool:
+        """Return whether any member has an award decision, so that `rule` counts as decided.
+
+        The office's own award does not count: it often comes first, and precludes no other.
+        """
         decided_rules = (
-            self.rules.award(rung) for member in result.staying for rung in member.award.decisions
+            self.rules.award(rung)
+            for member in self.contender.result.current_members
+            for rung in member.award.decisions
         )
-        is_decided = any(not (other and other.may_precede(rule)) for other in decided_rules)
-        never = "không" if is_decided and not is_deferred else "chưa"
-        as_high = [rung for rung in self.among.ladder if self.among.covers(rung, code)]
-        is_up = any(map(self.member.is_up_for, as_high))
-        if "NOMINATED" in rule.before and result.has_nominations and not is_up:
-            lower = award.nominated and f"cụm, khối chỉ suy tôn {self._name(award.nominated)}"
-            ending = "Hội đồng đã quyết định thôi suy tôn" if code in award.ended else None
-            return "NOMINATION", ending or lower or f"{never} được cụm, khối suy tôn"
-        is_due = is_up and "PROPOSED" in rule.before
-        is_due |= any(
-            level == code for member in result.staying for _, level in member.award.proposals
-        )
-        if (is_due or self.proposed) and self.proposed not in as_high:
-            proposed_rule = self.rules.award(self.proposed or "")
-            only = (
-                "mới"
-                if proposed_rule and proposed_rule.may_precede(rule) and not is_decided
-                else "chỉ"
-            )
-            lower = self.proposed and f"{only} được đề nghị {self._name(self.proposed)}"
-            says = lower or f"{never} được đề nghị khen thưởng"
-            events = (event for member in self.among.result.staying for event in member.award.past)
-            return "PROPOSAL", says if "NOT_PROPOSED" in steps_in(events) else ""
-        return "DECISION" if is_up or is_decided else None, ""
+        return any(not (other and other.may_precede(rule)) for other in decided_rules)
+
+    def _is_proposed_for_any_unit(self, code: str) -> bool:
+        members = self.contender.result.current_members
+        return any(level == code for member in members for _, level in member.award.proposals)
+
+    def _why_not_nominated(self, code: str, negation: str) -> str:
+        """Say that the council ended the nomination, that it was for less, or that none exists."""
+        award = self.member.award
+        if code in award.ended:
+            return "Hội đồng đã quyết định thôi suy tôn"
+        if award.nominated:
+            return f"cụm, khối chỉ suy tôn {self._name(award.nominated)}"
+        return f"{negation} được cụm, khối suy tôn"
+
+    def _why_not_proposed(self, rule: AwardRule, negation: str, *, is_decided: bool) -> str:
+        """Say that the unit was proposed for less, or not at all; empty if no member ever was."""
+        members = self.contender.result.current_members
+        events = (event for member in members for event in member.award.past)
+        if "NOT_PROPOSED" not in step_codes_in(events):  # This code stands for the proposal step.
+            return ""
+        if not self.proposed:
+            return f"{negation} được đề nghị khen thưởng"
+        proposed_rule = self.rules.award(self.proposed)
+        is_first_step = proposed_rule and proposed_rule.may_precede(rule) and not is_decided
+        only = "mới" if is_first_step else "chỉ"  # "so far only", or "only"
+        return f"{only} được đề nghị {self._name(self.proposed)}"
 
     def _denial(self, code: str) -> str:
-        """Return what kept an award from the unit, once a decision has closed the way to it."""
+        """Return why an award was denied; "" until it is decided or all slots are granted."""
         if self._is_full(code) or code in self.member.award.decisions:
-            return self.stop(code)[1] or "đã có quyết định tặng hết số suất cho đơn vị khác"
+            all_slots_granted = "đã có quyết định tặng hết số suất cho đơn vị khác"
+            return self.stopping_step(code).reason or all_slots_granted
         return ""
 
     def _name(self, code: str) -> str:
-        if self.rules.awards or code not in self.among.ladder:  # granted under another regulation
+        """Return the name of an award, or of a grade («loại») where grades form the ladder."""
+        # A code that is off the ladder was granted under another regulation.
+        if self.rules.awards or code not in self.contender.ladder:
             return self.rules.award_label(code)
-        return f"loại «{self.among.ladder[code].name}»"
+        return f"loại «{self.contender.ladder[code].name}»"
 
     def _as_granted(self, code: str) -> str:
         """Return the phrase "was granted …", noting if the cluster exceeded the quota."""
         if not self.rules.awards:
             return f"được xếp {self._name(code)}"
-        over = code in self.places and excess(self.among.placing, code)
+        over = code in self.places and quota_excess_message(self.contender.placing, code)
         return f"được tặng {self._name(code)}" + (f" (cụm, khối {over})" if over else "")
 
     def _entitlement_text(self, code: str) -> str:
+        """Say that the unit reaches a grade; or has a slot, is eligible, or may be eligible."""
         if not self.rules.awards:
             return f"đạt {self._name(code)}"
         is_waiting = any(self._pending_facts(code))
-        verb = "đủ điều kiện xét" if self._number(code) is None else "có suất"
+        verb = "đủ điều kiện xét" if self._quota(code) is None else "có suất"
         return f"{'có thể được xét' if is_waiting else verb} {self._name(code)}"
 
     def _pending_facts(self, code: str) -> Iterator[str]:
-        findings = self.among.findings(code)
+        findings = self.contender.findings(code)
         return (finding.says for finding in findings if finding.effect == "PENDING")
 
     @property
-    def has(self) -> str:
+    def holdings_text(self) -> str:
         """What the unit gets: its award, any titles beside it, and its grade."""
         parts, holds = [], self.member.entrant.facts.holds
         if self.rules.awards and self.award and not self.granted:
@@ -418,12 +508,12 @@ class _Standing:
         parts += map(self._entitlement_text, inside)
         if parts and self.provisional:
             parts[-1] += " (tạm tính)"
-        if grade := grades_of_units(self.among.placing, self.rules).get(self.unit):
+        if grade := grades_of_units(self.contender.placing, self.rules).get(self.unit):
             parts.append(f"xếp loại: {grade.says}")
-        if not self.among.ladder:
+        if not self.contender.ladder:
             return "không có khen thưởng hay xếp loại để xét"
         # A unit whose place went to another may still be up for a lower award.
-        is_up = self.denial and any(map(self._is_awaited, self.among.ladder))
+        is_up = self.denial and any(map(self._is_awaited, self.contender.ladder))
         return "; ".join(parts) or _no_award_text("chưa" if is_up else self._negation)
 
     def _is_awaited(self, code: str) -> bool:
@@ -434,10 +524,12 @@ class _Standing:
     def _negation(self) -> str:
         """«chưa» (not yet) while the result may still change; otherwise «không» (not)."""
         is_open = any(not self._denial(code) for code in self.ties)
-        if self.rules.awards and (code := self.wanted or next(reversed(self.among.ladder))):
-            effects = {finding.effect for finding in self.among.findings(code)}
+        if self.rules.awards and (code := self.next_level or next(reversed(self.contender.ladder))):
+            effects = {finding.effect for finding in self.contender.findings(code)}
             is_open |= "DEFERS" in effects and "EXCLUDES" not in effects and not self.award
-            is_open |= self.among.placing.grounds[self.unit].verdict(code).headline == "DEFERRED"
+            is_open |= (
+                self.contender.placing.grounds[self.unit].verdict(code).headline == "DEFERRED"
+            )
             is_open |= self.member.award.status(code) == "DEFERRED"
         return "chưa" if self.provisional or is_open or not self.is_scored else "không"
 
@@ -452,50 +544,64 @@ class _Standing:
     def says(self) -> str:
         """The answer in one line: what the unit has or has lost, then why it has no more."""
         if not (self.is_scored or self.member.award.decisions or self.granted):
-            return "chưa có điểm" + (f"; {self._why_no_more}" if self.barred else "")
-        why_no_more, endings = self._why_no_more, "; ".join(self._describe_endings())
-        if not (held_level := self.granted):
-            has = ""
-            if self.award and self.award != self.wanted:
-                has = self._entitlement_text(self.award) + (
-                    " (tạm tính)" if self.provisional else ""
-                )
-            return (
-                "; ".join(filter(None, (endings, has, why_no_more)))
-                if endings or why_no_more
-                else self.has
-            )
-        is_unmet = any(obstacle.fact not in {"points", "quota"} for obstacle in self.undue)
-        unmet = "không đủ điều kiện vì " if is_unmet else ""
-        undue = f"theo số liệu hiện có thì {unmet}{_gists(self.undue)}" if self.undue else ""
-        undue = undue if self.is_scored else "chưa có điểm"
-        has = self._as_granted(held_level)
-        is_over = held_level in self.ties and excess(self.among.placing, held_level)
-        tie = "ngang điểm ở suất cuối" if is_over else ""
-        doubts = (self.overruled.get(held_level), self._lost_ballot(held_level), undue, tie)
-        if any(doubts):
-            has += f", nhưng {' và '.join(filter(None, doubts))}"
-            wants_more = (
-                self.wanted and self.wanted != held_level and self.member.is_up_for(self.wanted)
-            )
-            repeats = self.undue and _gists(self.undue) == _gists(self.obstacles)
-            why_no_more = why_no_more if wants_more and not repeats else ""
+            return "chưa có điểm" + (f"; {self._why_no_more}" if self.blocking_obstacles else "")
+        why_no_more = self._why_no_more
+        endings = "; ".join(self._describe_endings())
+        if self.granted and (doubts := self._doubts_about_grant(self.granted)):
+            doubted_grant = f"{self._as_granted(self.granted)}, nhưng {doubts}"
+            parts = doubted_grant, endings, why_no_more if self._misses_more_than_grant else ""
         elif not (endings or why_no_more):
-            return self.has
-        return "; ".join(filter(None, (has, endings, why_no_more)))
+            return self.holdings_text
+        elif self.granted:
+            parts = self._as_granted(self.granted), endings, why_no_more
+        else:
+            entitlement = ""
+            if self.award and self.award != self.next_level:
+                entitlement = self._entitlement_text(self.award)
+                entitlement += " (tạm tính)" if self.provisional else ""
+            parts = endings, entitlement, why_no_more
+        return "; ".join(filter(None, parts))
+
+    def _doubts_about_grant(self, code: str) -> str:
+        """Return what speaks against a grant: a ruling, a ballot, the rules or a tie; or ""."""
+        doubts = [self.overruled.get(code), self._lost_ballot(code)]
+        if not self.is_scored:
+            doubts.append("chưa có điểm")  # "has no points yet"
+        elif self.grant_obstacles:
+            is_ineligible = any(
+                obstacle.fact not in {"points", "quota"} for obstacle in self.grant_obstacles
+            )
+            ineligible = "không đủ điều kiện vì " if is_ineligible else ""
+            doubts.append(f"theo số liệu hiện có thì {ineligible}{_gists(self.grant_obstacles)}")
+        if code in self.ties and quota_excess_message(self.contender.placing, code):
+            doubts.append("ngang điểm ở suất cuối")  # "tied for the last slot"
+        return " và ".join(filter(None, doubts))
+
+    @property
+    def _misses_more_than_grant(self) -> bool:
+        """Whether it is a candidate for another award, and misses that for reasons of its own."""
+        if not self.next_level or self.next_level == self.granted:
+            return False
+        repeats = self.grant_obstacles and _gists(self.grant_obstacles) == _gists(self.obstacles)
+        return self.member.is_candidate_for(self.next_level) and not repeats
 
     def _describe_endings(self) -> Iterator[str]:
         """Yield the awards that were cancelled or deferred, unless it holds a higher one."""
-        for code in (c for c in self.among.ladder if not self.among.covers(self.granted, c)):
+        for code in (
+            level
+            for level in self.contender.ladder
+            if not self.contender.is_at_least(self.granted, level)
+        ):
             if ending := _ENDED.get(self.member.award.status(code)):
                 yield f"{ending} {self._name(code)}"
 
     @property
     def _why_no_more(self) -> str:  # noqa: PLR0911 — one return for each wording
-        next_level = self.wanted
-        if self.barred and not self.award:
-            return f"{_no_award_text(self._negation)} vì {_gists(self.barred)}"
-        if not (next_level or self.award) and self.among.result.quotas:
+        """Why it gets no more: a bar, no quota, a tie, people's choice, or unmet conditions."""
+        next_level = self.next_level
+        if self.blocking_obstacles and not self.award:
+            return f"{_no_award_text(self._negation)} vì {_gists(self.blocking_obstacles)}"
+        if not (next_level or self.award) and self.contender.result.quotas:
             return "không có suất khen thưởng nào theo hướng dẫn hằng năm"
         if not (next_level and self.is_scored):
             return ""
@@ -506,60 +612,61 @@ class _Standing:
             return f"ngang điểm ở suất cuối {name}, nhưng {denial}" if denial else waits
         if self.is_due:
             due = f"{self._entitlement_text(next_level)} theo quy định"
-            if self.instead:
+            if self.other_choice:
                 due = (
                     f"theo số liệu hiện nay thì {self._entitlement_text(next_level)}, "
-                    f"nhưng {self.instead}"
+                    f"nhưng {self.other_choice}"
                 )
             return "" if self.member.award.status(next_level) in _ENDED else due
         if not self.obstacles:
             if self.award or not (places := self.places.get(next_level)) or not places.unasked:
                 return ""
-            unused_slots = unasked_places(self.among.placing, next_level)
+            unused_slots = describe_unasked_places(self.contender.placing, next_level)
             return f"{_no_award_text(self._negation)}; {name}: {unused_slots}"
         reason = _gists(self.misses)
-        if self._is_passed_by_lower and (stop_reason := self.stop(next_level)[1]):
+        if self._is_passed_by_lower and (stop_reason := self.stopping_step(next_level).reason):
             reason = f"{stop_reason}; nếu xét theo thứ hạng thì cũng {reason}"
         return f"{self._negation} được {name} vì {reason}"
 
     @property
     def _is_passed_by_lower(self) -> bool:
         """Whether it lacks only a place, though a unit of a lower rank was granted that award."""
-        ranks = self.among.placing.ranks
+        ranks = self.contender.placing.ranks
         if any(obstacle.kind != "POINTS" or obstacle.threshold for obstacle in self.obstacles):
             return False
-        holders = self._holders(str(self.wanted)) if self.is_scored else ()
+        holders = self._holders(str(self.next_level)) if self.is_scored else ()
         return any(ranks.get(unit, 0) > ranks[self.unit] for unit in holders)
 
-    def open(self) -> Iterator[str]:
+    def open_questions(self) -> Iterator[str]:
         """Yield the ties and the awaited facts that can still change the result."""
         for code in (code for code in self.ties if not self._is_full(code)):
-            if code in self.among.ladder and (
-                self.among.covers(self.by_rules, code)
-                or all(
-                    self.among.covers(self.grants[unit], code)
-                    for unit in self.places[code].contending
-                )
-            ):
+            tied_units = self.places[code].contending
+            is_moot = code in self.contender.ladder and (
+                self.contender.is_at_least(self.by_rules, code)
+                or all(self.contender.is_at_least(self.grants[unit], code) for unit in tied_units)
+            )
+            if is_moot:
                 continue
-            others = ", ".join(unit for unit in self.places[code].contending if unit != self.unit)
+            others = ", ".join(unit for unit in tied_units if unit != self.unit)
             yield f"Chưa phân định suất {self._name(code)}{others and f' với {others}'}"
-        for code in filter(None, (self.award, self.wanted)):
+        for code in filter(None, (self.award, self.next_level)):
             yield from self._pending_facts(code)
-            if code in self.among.unnumbered:
+            if code in self.contender.awards_without_quota:
                 yield f"{self._name(code)} chưa được giao số lượng"
-        if self.wanted and self.obstacles and self._number(self.wanted):
-            rivals = (self.among.placing.grounds[unit] for unit in self.places[self.wanted].inside)
-            if any(rival.verdict(self.wanted).headline == "PENDING" for rival in rivals):
-                yield f"Các suất {self._name(self.wanted)} còn có thể đổi khi đủ thông tin"
+        if self.next_level and self.obstacles and self._quota(self.next_level):
+            rivals = (
+                self.contender.placing.grounds[unit] for unit in self.places[self.next_level].inside
+            )
+            if any(rival.verdict(self.next_level).headline == "PENDING" for rival in rivals):
+                yield f"Các suất {self._name(self.next_level)} còn có thể đổi khi đủ thông tin"
 
     def remarks(self) -> Iterator[str]:
         """Yield remarks on steps that differ from the rules, or that no document confirms."""
-        contender, award = self.among, self.member.award
+        contender, award = self.contender, self.member.award
         if self.granted:
             yield from award_remarks(contender.result, award, self.granted, contender.placing)
         yield from self._cancellations()
-        if self.rules.awards and self.award and not (self.granted or self.otherwise):
+        if self.rules.awards and self.award and not (self.granted or self.has_other_choice):
             request = self.proposed or award.nominated
             if request and request != self.award:
                 yield f"Mức đã {'đề nghị' if self.proposed else 'suy tôn'} là {self._name(request)}"
@@ -567,16 +674,25 @@ class _Standing:
                 yield f"Quyết định tặng {self._name(self.award)} đã ghi chưa có tên đơn vị"
             elif not self.provisional:
                 yield "Chưa ghi nhận quyết định tặng"
-        step, stop_reason = self.stop(self.wanted)
+        step, stop_reason = self.stopping_step(self.next_level)
         if stop_reason and self.obstacles and step in {"BALLOT", "DECISION"}:
-            yield f"{self._name(str(self.wanted))}: {stop_reason}"
+            yield f"{self._name(str(self.next_level))}: {stop_reason}"
         elif stop_reason and self.obstacles:
             yield stop_reason[0].upper() + stop_reason[1:]
-        for code in (c for c in contender.ladder if c in self.places and self.places[c].unasked):
-            is_eligible = self.is_scored and contender.placing.grounds[self.unit].admits(code)
-            is_next = not self.wanted or contender.covers(self.wanted, code)
-            if self.award and is_eligible and is_next and not contender.covers(self.award, code):
-                yield f"{self._name(code)}: {unasked_places(contender.placing, code)}"
+        yield from self._unused_slots_in_reach()
+
+    def _unused_slots_in_reach(self) -> Iterator[str]:
+        """Yield the unrequested slots that it qualifies for, above its award up to `next_level`."""
+        contender = self.contender
+        if not (self.award and self.is_scored):
+            return
+        for code in contender.ladder:
+            if code not in self.places or not self.places[code].unasked:
+                continue
+            is_eligible = contender.placing.grounds[self.unit].qualifies_for(code)
+            is_in_reach = not self.next_level or contender.is_at_least(self.next_level, code)
+            if is_eligible and is_in_reach and not contender.is_at_least(self.award, code):
+                yield f"{self._name(code)}: {describe_unasked_places(contender.placing, code)}"
 
     def _cancellations(self) -> Iterator[str]:
         """Yield the day and the paper of each cancellation that stands."""
@@ -590,35 +706,35 @@ class _Standing:
     @property
     def _contested_awards(self) -> list[str]:
         """The wanted award as a list of one, if it has a quota and is above the unit's own."""
-        missed_levels = (self.wanted,) if self.is_scored else ()
-        higher = (c for c in self.among.ladder if not self.among.covers(self.award, c))
-        return [code for code in higher if code in missed_levels and self._number(code)]
+        missed_levels = (self.next_level,) if self.is_scored else ()
+        higher = (c for c in self.contender.ladder if not self.contender.is_at_least(self.award, c))
+        return [code for code in higher if code in missed_levels and self._quota(code)]
 
     def rivals(self) -> Iterator[Rival]:
         """Yield, by rank, the units that hold the wanted award or have a slot for it."""
-        contender, levels = self.among, self._contested_awards
-        for unit in dict.fromkeys([*contender.placing.ranks, *self.grants]) if levels else ():
-            grant_level, rank_level = self.grants[unit], contender.gets(contender.placing, unit)
+        contender, levels = self.contender, self._contested_awards
+        if not levels:
+            return
+        for unit in dict.fromkeys([*contender.placing.ranks, *self.grants]):
+            grant_level = self.grants[unit]
+            rank_level = contender.rung_given(contender.placing, unit)
             tied_levels = [code for code in levels if unit in self.places[code].contending]
             rival = contender.result.units[unit]
             held_levels = [c for c in levels if c in rival.entrant.facts.holds]
             if unit == self.unit or not (tied_levels or held_levels or rank_level in levels):
                 continue
-            names = map(
-                self._name, dict.fromkeys([grant_level, *held_levels]) if grant_level else ()
-            )
-            parts = [f"được tặng {' và '.join(names)}"] if grant_level else []
-            grant = rival.award.decisions.get(grant_level or "")
-            if (
-                grant
-                and (points_then := grant.verdict.points)
-                and points_then != rival.score.figure
-            ):
-                parts[0] += f" khi sổ ghi {viet_whole(points_then)} điểm"
+            parts = []
+            if grant_level:
+                names = map(self._name, dict.fromkeys([grant_level, *held_levels]))
+                parts.append(f"được tặng {' và '.join(names)}")
+                grant = rival.award.decisions.get(grant_level)
+                points_then = grant.verdict.points if grant else None
+                if points_then and points_then != rival.score.figure:
+                    parts[0] += f" khi sổ ghi {viet_whole(points_then)} điểm"
             if (
                 rank_level
-                and self._number(rank_level)
-                and not contender.covers(grant_level, rank_level)
+                and self._quota(rank_level)
+                and not contender.is_at_least(grant_level, rank_level)
             ):
                 outcome = _DENIED.get(rival.award.status(rank_level), "theo quy định")
                 parts.append(f"có suất {self._name(rank_level)} {outcome}")
@@ -631,11 +747,11 @@ class _Standing:
     @property
     def taken_by(self) -> str | None:
         """The last of the rivals that fill all places: by decision, or else by the rules."""
-        ranks = self.among.placing.ranks
+        ranks = self.contender.placing.ranks
         for code in self._contested_awards:
             grantees = self._holders(code)
             slot_holders = (u for u in self.places[code].inside if u not in {self.unit, *grantees})
             for holders in (grantees, [*grantees, *slot_holders]):
-                if len(holders) >= (self._number(code) or 0):
+                if len(holders) >= (self._quota(code) or 0):
                     return max(holders, key=lambda unit: ranks.get(unit, len(ranks) + 1))
         return None

@@ -1,8 +1,9 @@
 """Query: a unit's results over the years (thành tích các năm), from its seasons and from papers.
 
-Only decided grades, official party ratings and granted awards are shown, under the names of their
-year. A year of which the ledger knows nothing is unknown, not a year without awards. The years of
-predecessors stand apart, since no rule says that achievements are inherited.
+A season is a year of scoring in this ledger; a paper is a document that states a result which no
+season decided. Only decided grades, official party ratings and granted awards are shown, under the
+names of their year. A year of which the ledger knows nothing is unknown, not a year without awards.
+The years of predecessors are listed separately, since no rule says that achievements are inherited.
 """
 
 from collections.abc import Iterator, Sequence
@@ -20,10 +21,10 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.values import SCALE, VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
-from ledger.projections.rosters import places
+from ledger.projections.rosters import season_members
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of
 from ledger.questions.organising.lineage import unit_lineage
-from ledger.questions.scoring.season_overview import is_past
+from ledger.questions.scoring.season_overview import has_completed_layer
 from ledger.questions.scoring.standings import standings
 from ledger.rulebook.regulation import PARTY_LEVELS
 
@@ -90,7 +91,7 @@ class YearsOfUnit(Answer):
     predecessors: tuple[PredecessorYears, ...] = ()
 
 
-class OwnSeason(NamedTuple):
+class MemberSeason(NamedTuple):
     """A season in which a unit was a member, with its year and the unit's last cluster in it."""
 
     year: ResultYear
@@ -126,30 +127,31 @@ def unit_years(
     )
 
 
-def seasons_of_units(ledger: Ledger, cut: Cut) -> dict[str, list[OwnSeason]]:
+def seasons_of_units(ledger: Ledger, cut: Cut) -> dict[str, list[MemberSeason]]:
     """Return by unit the seasons in which it was a member of a cluster."""
     undated_cut = Cut(cut.position)
     clusters = sorted(ledger.states(Cluster, until=undated_cut).items())
-    seasons: dict[str, list[OwnSeason]] = {}
+    seasons: dict[str, list[MemberSeason]] = {}
     for _, season in sorted(ledger.states(Season, until=undated_cut).items()):
         first, last = season.starts_on, season.ends_on
         if first is None or last is None or first > (cut.valid_on or first):
             continue
         is_school = season.kind == "SCHOOL"
+        # A school year is named after its start, any other season after the year of its middle.
         year = ResultYear((first if is_school else first + (last - first) / 2).year, is_school)
         members = sorted(
             (left_on or date.max, unit, code)
             for code, cluster in clusters
             if cluster.council == season.council
-            for unit, left_on in places(cluster, season, cut.valid_on)
+            for unit, left_on in season_members(cluster, season, cut.valid_on)
         )
         for unit, code in {unit: code for _, unit, code in members}.items():
-            seasons.setdefault(unit, []).append(OwnSeason(year, season, code))
+            seasons.setdefault(unit, []).append(MemberSeason(year, season, code))
     return seasons
 
 
 def _known_years(
-    ledger: Ledger, unit: str, seasons: Sequence[OwnSeason], cut: Cut
+    ledger: Ledger, unit: str, seasons: Sequence[MemberSeason], cut: Cut
 ) -> list[YearOfUnit]:
     """Return the years of a unit's seasons and papers; one that has both is one row."""
     years = [_year_from_season(ledger, unit, unit_season, cut) for unit_season in seasons]
@@ -167,15 +169,15 @@ def _known_years(
     return years
 
 
-def _year_from_season(ledger: Ledger, unit: str, unit_season: OwnSeason, cut: Cut) -> YearOfUnit:
+def _year_from_season(ledger: Ledger, unit: str, unit_season: MemberSeason, cut: Cut) -> YearOfUnit:
     season = unit_season.season.code(1)
     rows = standings(
         ledger, season, unit_season.cluster, as_of=cut.position, valid_on=cut.valid_on
     ).rows
     year = YearOfUnit(
         year=unit_season.year.label,
-        starts_on=unit_season.season.within(date.min),
-        ends_on=unit_season.season.within(date.max),
+        starts_on=unit_season.season.clamp_date(date.min),  # the season's first day
+        ends_on=unit_season.season.clamp_date(date.max),
         season=season,
         cluster=unit_season.cluster,
         results=(*_grades(ledger, season, unit, cut), *_awards(ledger, season, unit, cut)),
@@ -189,7 +191,7 @@ def _year_from_season(ledger: Ledger, unit: str, unit_season: OwnSeason, cut: Cu
         points=row.figure,
         out_of=row.out_of or SCALE,
         provisional=not (
-            is_closed or is_past(row, "AGREED" if row.layer == "COUNCIL" else "COUNCIL")
+            is_closed or has_completed_layer(row, "AGREED" if row.layer == "COUNCIL" else "COUNCIL")
         ),
         position=row.position,
         rank=row.rank,
@@ -209,12 +211,12 @@ def _grades(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearRe
             position=grade_state.position,
         )
     histories = ledger.journal.below(PartyRating.stream_prefix(season), until=cut)
-    official = [
-        (state.past[-1], rating.level)
-        for stream, history in histories.items()
-        if (rating := (state := PartyRating.folded(stream, history)).rating)
-        if rating.status == "OFFICIAL" and unit in rating.covers
-    ]
+    official = []
+    for stream, history in histories.items():
+        state = PartyRating.folded(stream, history)
+        rating = state.rating
+        if rating and rating.status == "OFFICIAL" and unit in rating.covers:
+            official.append((state.past[-1], rating.level))
     if official:
         last, level = max(official, key=lambda pair: pair[0].order)
         yield YearResult(
@@ -233,7 +235,7 @@ def _awards(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearRe
         cancelled_at = next((r.position for r in later if r.facts.level == facts.level), None)
         yield YearResult(
             kind="AWARD",
-            name=facts.said.award(facts.level),
+            name=facts.display_names.award(facts.level),
             code=facts.level,
             document=facts.document,
             position=recorded.position,
@@ -250,7 +252,7 @@ def _with_gaps(known_years: Sequence[YearOfUnit], until: date) -> tuple[YearOfUn
         years.append(row)
         end = by_start[next_index].starts_on + _LEEWAY if by_start[next_index:] else until
         year = ResultYear(int(row.year[:4]), is_school="-" in row.year)
-        while (year := year._replace(first=year.first + 1)).ends_on <= end:
+        while (year := year._replace(start_year=year.start_year + 1)).ends_on <= end:
             years.append(
                 YearOfUnit(year=year.label, starts_on=year.starts_on, ends_on=year.ends_on)
             )

@@ -23,8 +23,8 @@ from ledger.questions.answer import (
     cut_view,
     version_view,
 )
-from ledger.questions.owed.debts import debts_around
-from ledger.questions.owed.terms import Debt
+from ledger.questions.owed.debt_types import Debt
+from ledger.questions.owed.debts import debts_of_unit_cluster
 from ledger.rulebook.complaints import INSTANCES, SHORTFALLS, Clock, clocks, shortfalls
 
 
@@ -35,6 +35,7 @@ class ClockTold(Value):
     instance: str
     law: str
     starts: date
+    # The deadline's length: in working days if `working`, or else in calendar days.
     counted: int
     working: bool
     due: date
@@ -68,19 +69,20 @@ class ComplaintTold(Answer):
 def complaint(
     ledger: Ledger, season: str, code: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> ComplaintTold:
-    """Return a complaint; its deadlines are as of `valid_on`, which is today by default.
+    """Return a complaint with the state of its deadlines.
 
-    Raises `Unknown` if the complaint did not exist at the requested point in time.
+    They are counted on `valid_on`, else on the day of `as_of`, else today. Raises `Unknown` if the
+    complaint did not exist at the requested point in time.
     """
     stream = Complaint.stream_id(season, code)
     histories, cut, moment = ledger.histories([stream], as_of, valid_on, whole=True)
     versions = FactVersions(histories[stream], ledger.journal)
-    history = versions.listed()
+    history = versions.visible_history()
     state = Complaint.folded(stream, history)
     if state.matter is None:
         says = f"không có khiếu nại {code} trong năm thi đua {season}"
         unknown = Unknown(both(says, f"There is no complaint {code} in the season {season}."))
-        raise unknown.among(Complaint.stream_prefix(season), code)
+        raise unknown.with_missing_code(Complaint.stream_prefix(season), code)
     on = ledger.day_asked(as_of, valid_on)
     running: tuple[Clock, ...] = ()
     if state.known_on is not None:
@@ -90,7 +92,7 @@ def complaint(
         join_messages(": ", [phrase(INSTANCES[instance]), SHORTFALLS[shortfall]])
         for instance, shortfall in shortfalls(state.courses)
     ]
-    debts = debts_around(ledger.reckoning(cut), season, on, state.matter.unit)
+    debts = debts_of_unit_cluster(ledger.reckoning(cut), season, on, state.matter.unit)
     return ComplaintTold(
         as_of=cut_view(moment),
         valid_on=valid_on,

@@ -27,7 +27,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Scorecard
-from ledger.aggregates.scorecard.stages import LOCKED
+from ledger.aggregates.scorecard.stages import LOCKED_STAGES
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
@@ -42,23 +42,23 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
+    event_views_at,
     not_found,
     version_view,
-    views_at,
 )
-from ledger.questions.disagreements.disputed import declined_referral
+from ledger.questions.disagreements.disputed_facts import declined_referral
 from ledger.questions.disagreements.ending import ending_of
 from ledger.questions.disagreements.hearing import (
     as_frozen,
-    papers,
+    evidence_documents,
     prepare_hearing,
     reproduce_hearing,
 )
 from ledger.questions.disagreements.leaders import Leaders
-from ledger.questions.owed.terms import OwedTold
-from ledger.questions.working_year.dossier import Upto
+from ledger.questions.owed.debt_types import OwedTold
+from ledger.questions.working_year.dossier import JournalUpToCut
 from ledger.questions.working_year.findings import READING
-from ledger.rulebook.quorum import too_few
+from ledger.rulebook.quorum import describe_missed_quorum
 from ledger.rulebook.unitemised import group_of_rest, rest_name
 
 NOT_REPORTED = phrase("Ý kiến chưa được báo cáo Hội đồng nên chưa có hồ sơ giải quyết.")
@@ -67,7 +67,7 @@ NOT_FROZEN = phrase(
     "các sự kiện đã ghi trước khi báo cáo, không có mã kiểm để đối chiếu."
 )
 REPRODUCED = phrase("Hồ sơ dựng lại từ sổ cái trùng với hồ sơ đã chốt.")
-OTHER_READING = phrase(
+OTHER_RULES_VERSION = phrase(
     " Các phát hiện về trình tự trong hồ sơ do một phiên bản khác của chương trình lập nên không "
     "được tính lại; mã kiểm SHA-256 bảo đảm chúng vẫn như khi chốt."
 )
@@ -163,7 +163,7 @@ def dispute(
         says=state.matter.words(),
         figure=state.figure,
         claimed=state.claimed,
-        points=ending.points if state.is_closed else ending.stood,
+        points=ending.points if state.is_closed else ending.points_before,
         stage=state.stage.value,
         stage_name=state.stage.viet,
         rounds=_rounds(ledger, stream, FactVersions(history, ledger.journal)),
@@ -173,7 +173,7 @@ def dispute(
 
 def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundTold, ...]:
     """Split a disagreement's history into rounds at each valid reopening, and describe each."""
-    history = versions.listed()
+    history = versions.visible_history()
     voided_positions = versions.voiders.keys()
     reopenings = [
         index
@@ -213,11 +213,9 @@ def _without_quorum(ledger: Ledger, state: Dispute) -> tuple[str, ...]:
     if state.decision is None or (session := state.decision.meeting) is None:
         return ()
     (meeting,) = ledger.states_of(Meeting, [session])
-    return (
-        ()
-        if meeting.quorate
-        else (phrase("phiên họp {too_few}", too_few=too_few(meeting.quorum_of)),)
-    )
+    if meeting.quorate:
+        return ()
+    return (phrase("phiên họp {too_few}", too_few=describe_missed_quorum(meeting.quorum_of)),)
 
 
 def hearing_file(
@@ -231,9 +229,9 @@ def hearing_file(
 ) -> HearingFileTold:
     """Return the hearing file of a round; by default, of the last round that was escalated.
 
-    The file is rebuilt from the journal and its hash is compared with the frozen one. If the round
-    was not escalated, the result has no file. Raises `Unknown` if there is no such disagreement or
-    round.
+    The file is rebuilt from the journal. If one was frozen, that one is returned and the hashes are
+    compared. If the round was not escalated, the result has no file. Raises `Unknown` if there is
+    no such disagreement or round.
     """
     stream = Dispute.stream_id(season, code)
     histories, cut, moment = ledger.histories([stream], as_of, valid_on, whole=True)
@@ -247,39 +245,29 @@ def hearing_file(
         for event in valid_events
         if round is None or _round_of(stream, valid_events, event) == round
     ]
-    escalation = next(
-        (event for event in reversed(round_events) if _is(event, DisagreementEscalated)), None
-    )
-    frozen = next(
-        (event for event in reversed(round_events) if _is(event, HearingFileFrozen)), None
-    )
-    if (
-        escalation is not None
-        and frozen is not None
-        and frozen.facts.escalated != escalation.position
-    ):
+    escalation = _last_of_type(round_events, DisagreementEscalated)
+    frozen = _last_of_type(round_events, HearingFileFrozen)
+    if escalation and frozen and frozen.facts.escalated != escalation.position:
         frozen = None  # it belongs to a voided escalation; the current one has no frozen file
     round_number = (
         _round_of(stream, valid_events, escalation) if escalation else round or state.round
     )
     if escalation is None:
         return _answer(moment, valid_on, season, code, round_number, NOT_REPORTED)
-    readings = partial(Upto, ledger.journal)
-    rebuilt_file = (
-        reproduce_hearing(stream, as_frozen(frozen), readings)
-        if frozen
-        else prepare_hearing(stream, readings(Cut(escalation.stands_at - 1)).histories)
-    )
-    file = frozen.facts.file if frozen else rebuilt_file.file if rebuilt_file else None
-    hashes_match = (
-        frozen is not None
-        and rebuilt_file is not None
-        and rebuilt_file.sha256 == frozen.facts.sha256
-    )
-    says = NOT_FROZEN if frozen is None else REPRODUCED if hashes_match else NOT_REPRODUCED
+    readings = partial(JournalUpToCut, ledger.journal)
+    if frozen:
+        rebuilt_file = reproduce_hearing(stream, as_frozen(frozen), readings)
+        file = frozen.facts.file
+        hashes_match = rebuilt_file is not None and rebuilt_file.sha256 == frozen.facts.sha256
+        says = REPRODUCED if hashes_match else NOT_REPRODUCED
+    else:
+        rebuilt_file = prepare_hearing(stream, readings(Cut(escalation.stands_at - 1)).histories)
+        file = rebuilt_file.file if rebuilt_file else None
+        hashes_match = False
+        says = NOT_FROZEN
     procedure = file.procedure if file else None
     if hashes_match and procedure is not None and procedure.reading != READING:
-        says = join_messages("", [says, OTHER_READING])
+        says = join_messages("", [says, OTHER_RULES_VERSION])
     answer_so_far = _answer(moment, valid_on, season, code, round_number, says)
     return answer_so_far.model_copy(
         update={
@@ -290,8 +278,8 @@ def hearing_file(
             "reproduced_sha256": rebuilt_file.sha256 if rebuilt_file else None,
             "reproduced": hashes_match if frozen else None,
             "referred": _referenced_events(ledger, file, cut),
-            "papers": _papers(ledger, file, state.matter.criterion),
-            "criteria": _criteria(ledger, file, escalation.stands_at),
+            "papers": _evidence_documents(ledger, file, state.matter.criterion),
+            "criteria": _criterion_names(ledger, file, escalation.stands_at),
         }
     )
 
@@ -309,8 +297,8 @@ def _answer(
     )
 
 
-def _is(recorded: AnyRecorded, kind: type) -> bool:
-    return isinstance(recorded.facts, kind)
+def _last_of_type(events: Sequence[AnyRecorded], kind: type) -> AnyRecorded | None:
+    return next((event for event in reversed(events) if isinstance(event.facts, kind)), None)
 
 
 def _round_of(stream: str, valid_events: Sequence[AnyRecorded], recorded: AnyRecorded) -> int:
@@ -318,21 +306,21 @@ def _round_of(stream: str, valid_events: Sequence[AnyRecorded], recorded: AnyRec
     return Dispute.folded(stream, upto).round
 
 
-def _papers(
+def _evidence_documents(
     ledger: Ledger, file: HearingFile | None, criterion: str | None
 ) -> tuple[DocumentRef | None, ...]:
     """Return the document for each item of a hearing file's evidence; None where it is missing."""
     if file is None:
         return ()
-    events = ledger.journal.chosen(sorted({part.position for part in file.evidence}))
-    documents = {r.position: papers(r.facts, criterion) for r in events}
+    events = ledger.journal.events_at(sorted({part.position for part in file.evidence}))
+    documents = {r.position: evidence_documents(r.facts, criterion) for r in events}
     return tuple(
         next(iter(documents.get(part.position, ())[part.nth - 1 : part.nth]), None)
         for part in file.evidence
     )
 
 
-def _criteria(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str, str]:
+def _criterion_names(ledger: Ledger, file: HearingFile | None, before: int) -> dict[str, str]:
     """Return the names, by code, of the criteria on a hearing file's scorecard."""
     card = file.card if file else None
     if card is None or card.criteria is None or card.criteria_version is None:
@@ -346,12 +334,10 @@ def _referenced_events(ledger: Ledger, file: HearingFile | None, cut: Cut) -> tu
     """Return the events that a hearing file refers to, without any text erased since."""
     if file is None:
         return ()
-    positions = {
-        *file.positions,
-        *(p for f in (file.procedure.findings if file.procedure else ()) for p in f.positions),
-    }
-    events = ledger.journal.chosen(sorted(positions))
-    return views_at(ledger, [r for r in events if r.position <= cut.position], cut)
+    findings = file.procedure.findings if file.procedure else ()
+    positions = {*file.positions}.union(*(finding.positions for finding in findings))
+    events = ledger.journal.events_at(sorted(positions))
+    return event_views_at(ledger, [r for r in events if r.position <= cut.position], cut)
 
 
 def voided_steps(
@@ -364,7 +350,7 @@ def voided_steps(
     versions = FactVersions(ledger.journal.histories([stream], cut)[stream])
     voiders = versions.voiders
     steps = []
-    for event in versions.listed():
+    for event in versions.visible_history():
         if event.position not in voiders:
             continue
         if event.facts.nature == "DERIVED" or event.topic == EnteredInError.topic:
@@ -397,7 +383,7 @@ def dispute_progress(ledger: Ledger, season: str, code: str) -> DisputeProgress:
 
 def is_card_locked(ledger: Ledger, season: str, unit: str) -> bool:
     """Return whether a unit's scorecard is locked, so that settling a dispute cannot change it."""
-    return ledger.state(Scorecard, season, unit).stage in LOCKED
+    return ledger.state(Scorecard, season, unit).stage in LOCKED_STAGES
 
 
 def notifier(ledger: Ledger, season: str, cluster: str | None) -> OwedTold:

@@ -7,6 +7,7 @@ settle it itself, and then the year-end conference, which nominates by the score
 The «matter» is what is disputed. A «figure» is the points on a «line» (criterion) of a
 scorecard. A «fact» is a disputed record, such as a party rating or a reprimand, and its
 «body» is the organisation that made it. A «reckoning» is the journal at a point in time.
+An `OwedTold` names a party by its role and, if known, the code of its organisation.
 """
 
 from collections.abc import Mapping, Sequence
@@ -34,19 +35,19 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import Points, viet
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import result_around
+from ledger.projections.cluster_result import result_of_units_cluster
 from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
-from ledger.questions.disagreements.disputed import (
+from ledger.questions.disagreements.disputed_facts import (
     declined_referral,
     disputed_event,
     unapplied_lines,
 )
-from ledger.questions.disagreements.ending import COURSE, ending_of
+from ledger.questions.disagreements.ending import PROCEDURAL_EVENTS, ending_of
 from ledger.questions.disagreements.leaders import DisputeDeadline, Leaders
 from ledger.questions.disagreements.remedies import body_of, remedy_of
 from ledger.questions.disagreements.ties import tied_units
 from ledger.questions.inspecting.attribution import attribution
-from ledger.questions.owed.terms import OwedTold
+from ledger.questions.owed.debt_types import OwedTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.leadership import leaders_called
 
@@ -126,12 +127,12 @@ class DisputeRow:
     unapplied: Points | None = None
     """The points that were agreed or decided, while the card does not have them."""
 
-    def led(self, text: str) -> str:
+    def with_leader_titles(self, text: str) -> str:
         """Return `text` with the leaders' titles adapted to a cluster or to a block."""
         return leaders_called(text, self.cluster_kind)
 
     @property
-    def but_declined(self) -> str:
+    def declined_suffix(self) -> str:
         """Return `declined` after a comma, to append to the outcome; empty if it is None."""
         return f", {self.declined}" if self.declined else ""
 
@@ -200,7 +201,7 @@ def arose_on(ledger: Ledger, dispute: Dispute, cut: Cut | None = None) -> date:
 
     One that was raised at a meeting arose there, even if it was entered later.
     """
-    if (opening := dispute.arose) is None:
+    if (opening := dispute.opening_event) is None:
         return date.min
     if stream := getattr(opening.facts, "meeting", None):
         return ledger.states_of(Meeting, [stream], cut)[0].held_on or opening.on
@@ -224,28 +225,28 @@ def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> Dispu
     raising = next((r for r in events if isinstance(r.facts, DisagreementRaised)), None)
     if matter is None or raising is None:
         return None
-    cluster = leaders.of(matter.raised_by, raising.on)
+    cluster = leaders.cluster_of(matter.raised_by, raising.on)
     role, step, deadline = _next_turn(state, raising, leaders, cluster)
     decision = next(
         (r for r in reversed(events) if isinstance(r.facts, CouncilDecisionIssued)), None
     )
     current_decision = decision if state.decision is not None else None
     has_claim = state.claimed is not None and state.figure is not None
-    is_voted = state.is_with_council and state.ballot is not None and state.ballot.ballot.carried
+    is_voted = state.is_with_council and state.ballot is not None and state.ballot.ballot.has_passed
     if is_voted and state.ballot and state.ballot.sends_back:
         is_voted, step = False, "ghi việc trả lại để làm rõ"
     ends = (r for r in events if r.position == state.result)
     ending = next(ends, None) if state.is_closed else None
     settlement = None if state.is_decided else ending
     head = leaders.title(Role.HEAD, cluster)
-    reckoning = leaders.read
+    reckoning = leaders.reckoning
     remedy = remedy_of(leaders, cluster, state, matter)
     fact = remedy.fact
     parties = _parties(leaders, cluster, state, fact)
-    since = state.arose.order if state.arose else raising.order
+    since = state.opening_event.order if state.opening_event else raising.order
     statements = (r for r in events if type(r.facts) is not HearingFileFrozen)
     speakers = {r.whose for r in statements if r.order >= since}
-    _, _, points, stood = ending_of(reckoning, state)
+    _, _, points, points_before = ending_of(reckoning, state)
     return DisputeRow(
         dispute=state.code(2),
         says=matter.words(),
@@ -254,7 +255,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> Dispu
         level=matter.level,
         instead=matter.instead,
         cluster=cluster,
-        cluster_kind=leaders.kind(cluster),
+        cluster_kind=leaders.cluster_kind(cluster),
         head=head,
         raised_by=matter.raised_by,
         unit=matter.unit,
@@ -264,12 +265,12 @@ def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> Dispu
         round=state.round,
         raised_on=raising.on,
         waiting_since=_stage_start(events).on if role else None,
-        turn=leaders.owes(role, cluster) if role else None,
+        turn=leaders.role_holder(role, cluster) if role else None,
         next_step="ký và ghi quyết định" if is_voted else step,
         due=deadline.due if deadline else None,
         due_for=deadline.due_for if deadline else None,
         figure=state.figure,
-        changed_to=None if state.figure in {None, stood} else stood,
+        changed_to=None if state.figure in {None, points_before} else points_before,
         claimed=state.claimed,
         in_dispute=state.claimed - state.figure if has_claim else None,  # type: ignore[operator]
         outcome=state.outcome if current_decision else None,
@@ -287,7 +288,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> Dispu
             party for party in parties if party.code not in speakers and not state.is_closed
         ),
         fact_at=fact.position if fact else None,
-        referred_to=remedy.awaited(),
+        referred_to=remedy.awaited_body(),
         declined=declined_referral(reckoning, state),
         sent_back=state.sent_back is not None,
         unapplied=next((due_points for *_, due_points in unapplied_lines(reckoning, state)), None),
@@ -304,7 +305,7 @@ def _next_turn(
     if role is Role.HEAD and not leaders.has_heads:
         role = Role.STANDING_BODY
     deadline = leaders.deadline(cluster, state.stage) if role else None
-    if deadline and deadline.due and deadline.due < (state.arose or raising).on:
+    if deadline and deadline.due and deadline.due < (state.opening_event or raising).on:
         deadline = None  # it was raised after the meeting that it would have been due for
     if state.sent_back:
         step = "làm rõ và báo cáo lại"
@@ -320,7 +321,7 @@ def _parties(
     If no such recorder is found, the cluster's reviewer (normally its head) takes that role.
     """
     raising = state.past[0]
-    reckoning = leaders.read
+    reckoning = leaders.reckoning
     matter = raising.facts.matter
     facts = [fact] if fact else []
     if matter.unit and matter.criterion:
@@ -338,12 +339,12 @@ def _parties(
                 for paper in papers
                 if paper.application and paper.application.position == position
             )
-            facts += reckoning.chosen(
+            facts += reckoning.events_at(
                 [paper.forwarded for paper in applied_papers if not paper.duplicate_of]
             )
     units = matter.parties
     if matter.kind == "RANKING":
-        result = result_around(
+        result = result_of_units_cluster(
             reckoning, state.code(1), matter.unit or matter.raised_by, leaders.rules
         )
         units += tied_units(result, matter)
@@ -371,4 +372,8 @@ def _settlement(settlement: AnyRecorded, head: str) -> str:
 
 def _stage_start(events: Sequence[AnyRecorded]) -> AnyRecorded:
     """Return the event by which the present stage began."""
-    return next(r for r in reversed(events) if isinstance(r.facts, (DisagreementRaised, *COURSE)))
+    return next(
+        event
+        for event in reversed(events)
+        if isinstance(event.facts, (DisagreementRaised, *PROCEDURAL_EVENTS))
+    )

@@ -1,9 +1,10 @@
 """Query: what would follow from each score that the council could decide in a disagreement?
 
-For each «figure» (points on the disputed criterion): the unit's total, its rank, the
-highest award it could be proposed for, and the «shifts»: which units of its cluster would
-gain or lose a rank or an award. Decisions are signed after the session, so the points that
-the council has voted for in the cluster's other disagreements count already.
+For each «figure» (points proposed for the disputed criterion), the cluster of competing units is
+ranked again in memory. That gives the unit's total, rank and highest possible award, and the
+«shifts»: the units that would gain or lose a rank or an award. Decisions are signed after the
+session, so the points that the council voted for in the cluster's other disagreements count too.
+A `placing` holds the ranks and awards. `says` is a verdict in Vietnamese, `gist` its short form.
 """
 
 from collections.abc import Sequence
@@ -21,13 +22,13 @@ from ledger.questions.awarding.award_state import state_pairs
 from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.awarding.eligibility import EligibilityFinding, verdict_views
 from ledger.questions.awarding.place_views import grades_of_units, places_of_units
-from ledger.questions.disagreements.stake import figures_spoken_of, pending_claims
+from ledger.questions.disagreements.stake import pending_claims, proposed_figures
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.scenario import SetLine
 from ledger.questions.supposing.shifts import Shift, shifts
 from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, assess_each
 
-_HINDERS = frozenset({"EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS"})
+_BLOCKING_EFFECTS = frozenset({"EXCLUDES", "UNMET", "DEFERS", "PENDING", "LOWERS"})
 """Effects of findings that keep a unit from an award."""
 
 
@@ -49,7 +50,7 @@ class FigureOption:
     refused: str | None = None
     shifts: tuple[Shift, ...] = ()
     rivals: Annotated[tuple[str, ...], Field(exclude=True)] = ()
-    """The line of each other unit among the `shifts`."""
+    """Lines of text that describe the effect on the other units among the `shifts`."""
 
 
 class DisputeOptions(Value):
@@ -68,7 +69,7 @@ class DisputeOptions(Value):
     counted: tuple[SetLine, ...] = ()
 
 
-def options_in(
+def dispute_options(
     reckoning: Reckoning,
     dispute: Dispute,
     cluster: SupposedCluster,
@@ -82,7 +83,8 @@ def options_in(
     if matter is None or (unit := matter.unit) not in cluster.result.placing.grounds or not unit:
         return DisputeOptions()
     criterion = matter.criterion or ""
-    current_case = _Case(cluster, unit, {})
+    current_case = _SupposedOutcome(cluster, unit, {})
+    # Without current points on a disputed criterion there are no options, only today's verdict.
     if (standing := cluster.figure(unit, criterion)) is None:
         hindering = _hindrances([current_case]) if matter.kind == "ELIGIBILITY" else ()
         return DisputeOptions(
@@ -91,25 +93,23 @@ def options_in(
             gist=current_case.gist,
             hindrances=hindering,
         )
-    reasons: dict[Decimal, list[str]] = {}
-    for figure, reason in (*figures_spoken_of(dispute, standing), (trial_points, "mức thử thêm")):
+    reasons: dict[Decimal, list[str]] = {}  # why each figure is in question
+    trial = trial_points, "mức thử thêm"  # "a further figure to try"
+    for figure, reason in (*proposed_figures(dispute, standing), trial):
         if figure is not None:
             reasons.setdefault(figure, []).append(reason)
-    voted_lines: dict[tuple[str, str], Decimal] = {}
-    for claim in pending_claims(reckoning, dispute, cluster) if dispute.is_with_council else ():
-        if not (claim.voted and claim.unit and claim.criterion) or claim.best is None:
-            continue
-        if claim.best != claim.figure and (claim.unit, claim.criterion) != (unit, criterion):
-            voted_lines[claim.unit, claim.criterion] = claim.best
+    voted_lines = _voted_lines(reckoning, dispute, cluster) if dispute.is_with_council else {}
+    voted_lines.pop((unit, criterion), None)  # Each option sets this line itself.
     before = _result_with(cluster, voted_lines)
     options, cases = [], []
     for points, labels in sorted(reasons.items()):
         if refusal := cluster.refusal(unit, criterion, points):
             options.append(FigureOption(points=points, why=tuple(labels), refused=refusal))
             continue
-        cases.append(case := _Case(cluster, unit, {**voted_lines, (unit, criterion): points}))
+        case = _SupposedOutcome(cluster, unit, {**voted_lines, (unit, criterion): points})
+        cases.append(case)
         unit_shifts = tuple(
-            shift for shift in shifts(before.placing, case.placing) if shift.is_moved
+            shift for shift in shifts(before.placing, case.placing) if shift.changes_outcome
         )
         pairs = state_pairs(before, case.result, (shift.unit for shift in unit_shifts))
         rivals = effect_table([pair for pair in pairs if pair.unit != unit], cluster.rules)
@@ -133,13 +133,26 @@ def options_in(
     )
 
 
+def _voted_lines(
+    reckoning: Reckoning, dispute: Dispute, cluster: SupposedCluster
+) -> dict[tuple[str, str], Decimal]:
+    """Return by unit and criterion the new points that were voted for, but not yet decided."""
+    lines = {}
+    for claim in pending_claims(reckoning, dispute, cluster):
+        if not (claim.voted and claim.unit and claim.criterion):
+            continue
+        if claim.best is not None and claim.best != claim.figure:  # `figure`: the present points
+            lines[claim.unit, claim.criterion] = claim.best
+    return lines
+
+
 def _result_with(cluster: SupposedCluster, lines: Lines) -> ClusterResult:
     """Return the cluster's result with the hypothetical points in `lines` applied."""
     members = {unit: cluster.member(unit, lines) for unit, _ in lines}
     return replace(cluster.result, units={**cluster.result.units, **members})
 
 
-class _Case:
+class _SupposedOutcome:
     """A unit's outcome if some criteria had the hypothetical points in `lines`.
 
     `award` is the highest award that it could get, and `says` describes that verdict.
@@ -152,10 +165,11 @@ class _Case:
         self.placing = placing = self.result.placing
         assessments = assess_each(self.member.facts, rules, rules.requestable[:1])
         verdicts = verdict_views(
-            assessments, rules, placing if cluster.result.is_placed else None, unit
+            assessments, rules, placing if cluster.result.needs_placing else None, unit
         )
-        self.findings = [f for v in verdicts for f in v.findings if f.effect in _HINDERS]
-        self.award: str | None = next(iter(placing.gives(unit)), None)
+        self.findings = [f for v in verdicts for f in v.findings if f.effect in _BLOCKING_EFFECTS]
+        self.award: str | None = next(iter(placing.awards_of(unit)), None)
+        # Describe the unit's award slot if it has one, else the verdict, or failing that its grade.
         self.gist = ""
         if place := places_of_units(placing, rules, [unit]).get(unit):
             self.says, self.gist = place.says, place.gist
@@ -168,7 +182,7 @@ class _Case:
             self.award = highest.award
 
 
-def _hindrances(cases: Sequence[_Case]) -> tuple[EligibilityFinding, ...]:
+def _hindrances(cases: Sequence[_SupposedOutcome]) -> tuple[EligibilityFinding, ...]:
     """Return the findings that block the highest award in every one of `cases`."""
-    by_case = [{f.says: f for f in case.findings} for case in cases]
-    return tuple(f for says, f in by_case[0].items() if all(says in other for other in by_case))
+    first, *others = ({finding.says: finding for finding in case.findings} for case in cases)
+    return tuple(first[says] for says in first if all(says in other for other in others))

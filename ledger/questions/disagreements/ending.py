@@ -1,7 +1,8 @@
 """Works out how a disagreement ended, and the points on the disputed criterion (its «line»).
 
 A disagreement is settled in the cluster, withdrawn, or decided by the council. Reopening it
-starts a new «round», which is open again.
+starts a new «round», which is open again. In a `Dispute`, `past` is its events, `result` the
+position of its latest ending, and `figure` the disputed points when it was raised.
 """
 
 from collections.abc import Iterable
@@ -23,7 +24,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.reckoning import Reckoning
 from ledger.projections.criteria import with_group
 
-COURSE = (
+PROCEDURAL_EVENTS = (
     DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,
     CouncilDecisionIssued, DisagreementReopened,
 )  # fmt: skip
@@ -41,13 +42,13 @@ ENDINGS = {
 class DisputeEnding(NamedTuple):
     """How a disagreement ended: a key of `ENDINGS`, the date, and the resulting `points`.
 
-    `stood` is the criterion's points just before the ending, or its current points while open.
+    `points_before` is the criterion's points just before the ending, or now if it is still open.
     """
 
     code: str
     on: date | None = None
     points: Decimal | None = None
-    stood: Decimal | None = None
+    points_before: Decimal | None = None
 
 
 def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
@@ -57,13 +58,13 @@ def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
     for effect in state.decision.effects if state.decision else ():
         if ending and state.outcome and (effect.unit, effect.criterion) == (unit, criterion):
             return DisputeEnding(state.outcome, ending.on, effect.after, effect.before)
-    stood = points = None
+    points_before = points = None
     if unit and criterion:
         card = present = reckoning.state(Scorecard, state.code(1), unit)
         if ending and card.past and card.past[-1].order > ending.order:
             card = Scorecard.folded(card.stream, [r for r in card.past if r.order < ending.order])
         card = with_group(reckoning, card, criterion)
-        stood = points = card.figure(criterion, Layer.COUNCIL)
+        points_before = points = card.figure(criterion, Layer.COUNCIL)
         if ending and criterion in card.groups:  # a decision on its criteria moves a group too
             later = (r for r in present.past if r.order > ending.order)
             card_event = next(
@@ -72,15 +73,15 @@ def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
             if card_event and state.decision and state.decision.effects:
                 points = card.after(card_event).figure(criterion, Layer.COUNCIL)
     if ending is None:
-        return DisputeEnding("OPEN", stood=stood)
+        return DisputeEnding("OPEN", points_before=points_before)
     facts = ending.facts
     # A settlement in words alone may mean points that the card gets only later.
     if isinstance(facts, DisagreementSettled) and (
-        facts.points is not None or stood == state.figure
+        facts.points is not None or points_before == state.figure
     ):
         points = facts.points
     code = facts.outcome if isinstance(facts, CouncilDecisionIssued) else state.stage.value
-    return DisputeEnding(code, ending.on, points, stood)
+    return DisputeEnding(code, ending.on, points, points_before)
 
 
 def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dict[str, Decimal]:
@@ -101,24 +102,24 @@ def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dic
         )
     by_stream: dict[str, Decimal] = {}
     counted_gains: list[_Gain] = []
-    for gain in sorted(gains, key=attrgetter("ended")):
+    for gain in sorted(gains, key=attrgetter("ended_order")):
         # Merge with the earlier gains that ended after this disagreement was raised.
         overlaps = []
-        while counted_gains and counted_gains[-1].ended > gain.raised:
+        while counted_gains and counted_gains[-1].ended_order > gain.raised_order:
             overlaps.append(counted_gains.pop())
         first = min([gain, *overlaps])
         by_stream[gain.stream] = (
             gain.after - first.before - sum(g.after - g.before for g in overlaps)
         )
-        counted_gains.append(gain._replace(raised=first.raised, before=first.before))
+        counted_gains.append(gain._replace(raised_order=first.raised_order, before=first.before))
     return by_stream
 
 
 class _Gain(NamedTuple):
     """A line's points when a disagreement was raised, and when it or a later one ended."""
 
-    raised: tuple[int, int]
-    ended: tuple[int, int]
+    raised_order: tuple[int, int]
+    ended_order: tuple[int, int]
     stream: str
     before: Decimal
     after: Decimal

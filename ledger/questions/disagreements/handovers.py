@@ -54,7 +54,7 @@ def handovers(
         losses = [
             shift
             for shift in unit_shifts
-            if level in shift.before.reach and level not in shift.after.reach
+            if level in shift.before.within_reach and level not in shift.after.within_reach
         ]
         held_by = [shift.unit for shift in losses if level in shift.before.awards]
         # The winner of a tie was tied for the lower awards too, and loses nothing by winning.
@@ -67,15 +67,19 @@ def handovers(
             level in shift.after.tied and level not in shift.before.tied for shift in unit_shifts
         )
         tied_units = tuple(
-            unit for unit in sorted(after.grounds) if is_tied and level in after.may_give(unit)
+            unit
+            for unit in sorted(after.grounds)
+            if is_tied and level in after.tied_awards_of(unit)
         )
         dropped_units = beaten_units if gained_by else [*held_by, *beaten_units]
         instead = f" thay cho {', '.join(held_by)}" if held_by else ""
-        parts = [
-            *([f"xét cho {', '.join(gained_by)}{instead}"] if gained_by else ()),
-            *([f"{', '.join(tied_units)} ngang nhau, chưa phân định"] if tied_units else ()),
-            *([f"không xét cho {', '.join(dropped_units)}"] if dropped_units else ()),
-        ]
+        parts = []
+        if gained_by:
+            parts.append(f"xét cho {', '.join(gained_by)}{instead}")
+        if tied_units:
+            parts.append(f"{', '.join(tied_units)} ngang nhau, chưa phân định")
+        if dropped_units:
+            parts.append(f"không xét cho {', '.join(dropped_units)}")
         if parts:
             yield Handover(
                 level=level, gained_by=gained_by, lost_by=tuple(shift.unit for shift in losses),
@@ -124,15 +128,14 @@ def follow_ups(
         else:
             continue
         under_review.append((unit, level))
-    if tied_awards := [
-        phrase(rules.award_name(handover.level)) for handover in changes if handover.tied
-    ]:
+    tied_awards = [phrase(rules.award_name(change.level)) for change in changes if change.tied]
+    if tied_awards:
         asks = phrase(
             "trình Hội đồng xếp thứ tự các đơn vị ngang nhau ở suất {award}", award=tied_awards[0]
         )
         requests.append((clerk, asks))
     if any(award.nominated for award in awards.values()):
-        renominations = _nominations(
+        renominations = _renomination_requests(
             changes, lost_slots, under_review, awards, rules, broken_ties=broken_ties
         )
         requests += ((remedy.head.code or clerk, says) for says in renominations)
@@ -145,7 +148,7 @@ def follow_ups(
     )
 
 
-def _nominations(
+def _renomination_requests(
     changes: Sequence[Handover],
     lost_slots: Sequence[tuple[str, str]],
     under_review: Sequence[tuple[str, str]],
@@ -161,16 +164,14 @@ def _nominations(
     """
     by_condition: dict[str, list[str]] = {}
     for handover in (handover for handover in changes if handover.level in rules.requestable):
+        # The gainers that are not yet nominated for this award, proposed for it or granted it.
         waiting = [unit for unit in handover.gained_by if not awards[unit].stages(handover.level)]
         losers = [unit for unit, level in lost_slots if level == handover.level]
-        is_stale = any((unit, handover.level) not in under_review for unit in losers)
-        is_free = not any(award.stages_in_quota(handover.level) for award in awards.values())
-        has_fallen = any(unit in waiting for unit, _ in lost_slots)
-        if not (
-            is_stale
-            or has_fallen
-            or (waiting and (losers or is_free or handover.level in broken_ties))
-        ):
+        has_outdated_nomination = any((unit, handover.level) not in under_review for unit in losers)
+        is_unclaimed = not any(award.stages_in_quota(handover.level) for award in awards.values())
+        gainer_lost_other_slot = any(unit in waiting for unit, _ in lost_slots)
+        has_room = losers or is_unclaimed or handover.level in broken_ties
+        if not (has_outdated_nomination or gainer_lost_other_slot or (waiting and has_room)):
             continue
         condition = phrase("theo kết quả trên")
         if handover.tied:
@@ -189,5 +190,8 @@ def _nominations(
 def _grantor(award: Award, level: str, rules: Regulation) -> str:
     """Return the code of the body that granted an award, or its name if the ledger has no code."""
     grant = next(r for r in award.past if r.position == award.decisions[level].position)
-    code = grant.on_behalf_of or (grant.by.role == grant.facts.authority and grant.by.body)
-    return body_name(code or grant.facts.authority, rules)
+    if grant.on_behalf_of:
+        return body_name(grant.on_behalf_of, rules)
+    if grant.by.role == grant.facts.authority and grant.by.body:  # The grantor entered it itself.
+        return body_name(grant.by.body, rules)
+    return body_name(grant.facts.authority, rules)

@@ -6,7 +6,8 @@ concern the «matter» (what is disputed), so it can be rebuilt from the journal
 position before the report, and the hashes compared.
 
 The file also holds findings on procedure from the cluster's year, as of the position and
-day that they name. `READING` is the version of the rules that compute those findings.
+day that they name. `READING` is the version of the rules that compute those findings; a
+file stores it as `reading`. Classes named `…Heard` are the parts of the file.
 """
 
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
@@ -36,9 +37,9 @@ from ledger.aggregates.dispute import (
 )
 from ledger.aggregates.dispute.hearing import AttributionHeard
 from ledger.aggregates.meeting import MeetingHeld
-from ledger.aggregates.objection import Objections, is_objected_with
+from ledger.aggregates.objection import Objections, is_covered_by_objection
 from ledger.aggregates.scorecard import (
-    LOCKED,
+    LOCKED_STAGES,
     CardStage,
     CriterionAdjusted,
     CriterionScored,
@@ -62,21 +63,21 @@ from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.projections.versions import carried_from
 from ledger.questions.answer import documents_of
-from ledger.questions.disagreements.ending import COURSE
+from ledger.questions.disagreements.ending import PROCEDURAL_EVENTS
 from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
 
-Read = Callable[[Sequence[str]], Histories]
-Readings = Callable[[Cut], DossierSources]
+ReadHistories = Callable[[Sequence[str]], Histories]
+ReaderAt = Callable[[Cut], DossierSources]
 """Returns a reader of the journal as of a point in time."""
 
-_DISTRICTS = re.compile("(UBND|Hội đồng TĐKT) quận")
+_OLD_BODY_NAMES = re.compile("(UBND|Hội đồng TĐKT) quận")
 
 
-class Prepared(NamedTuple):
+class PreparedHearing(NamedTuple):
     """A hearing file, its SHA-256, and the version of every stream it was computed from."""
 
     file: HearingFile
@@ -86,12 +87,12 @@ class Prepared(NamedTuple):
 
 def prepare_hearing(
     stream: str,
-    read_histories: Read,
+    read_histories: ReadHistories,
     procedure: ProcedureHeard | None = None,
     *,
     all_rounds: bool = True,
     with_parts: bool = True,
-) -> Prepared | None:
+) -> PreparedHearing | None:
     """Compute a hearing file from `read_histories`; return None if nothing is in dispute.
 
     `read_histories` returns the histories of streams, as `Journal.histories` does; `procedure`
@@ -109,19 +110,20 @@ def prepare_hearing(
     parts = _parts_of(matter.criterion, scorecard, read_histories) if with_parts else set()
     file = _file(stream, matter, histories, parts, all_rounds=all_rounds)
     events = {r.position: r for h in histories.values() for r in h}
-    # Not `whose`: sealed files have the objections of a head for whom its deputy acted.
+    # `r.whose` would name a deputy acting for its head; sealed files have the head's objections.
     bodies = {*matter.parties, *(r.on_behalf_of or r.by.body for r in events.values())}
-    histories.update(
-        objection_histories := read_histories([*map(Objections.stream_id, sorted(bodies))])
-    )
+    objection_histories = read_histories([*map(Objections.stream_id, sorted(bodies))])
+    histories.update(objection_histories)
     objections = [r for history in objection_histories.values() for r in standing(history)]
     attributions = (*_attributions(file, events, objections),) or None
     file = file.model_copy(update={"procedure": procedure, "attributions": attributions})
-    return Prepared(file, digest(file), {s: len(h) for s, h in histories.items()})
+    return PreparedHearing(
+        file, hearing_file_digest(file), {s: len(h) for s, h in histories.items()}
+    )
 
 
-def procedure_heard(
-    stream: str, readings: Readings, cluster: str, position: int, on: date
+def procedure_findings(
+    stream: str, readings: ReaderAt, cluster: str, position: int, on: date
 ) -> ProcedureHeard | None:
     """Return the findings on procedure that concern a disagreement, as of a position and a day.
 
@@ -163,18 +165,18 @@ def as_frozen(recorded: Recorded[HearingFileFrozen]) -> HearingFileFrozen:
 
 
 def reproduce_hearing(
-    stream: str, frozen: HearingFileFrozen, readings: Readings
-) -> Prepared | None:
+    stream: str, frozen: HearingFileFrozen, readings: ReaderAt
+) -> PreparedHearing | None:
     """Rebuild a frozen hearing file from the journal; return None if that is impossible.
 
-    Findings computed under another version of the rules (`READING`) are copied from the frozen
-    file rather than recomputed, so only the file's SHA-256 vouches for them.
+    Findings computed under another `READING` are copied from the frozen file rather than
+    recomputed, so only the file's SHA-256 vouches for them.
     """
     part = frozen.file.procedure
     if part is not None and part.at >= frozen.escalated:
         return None  # nothing of a file may be known from after its report
     if part is not None and part.reading == READING:
-        procedure = procedure_heard(stream, readings, part.cluster, part.at, part.on)
+        procedure = procedure_findings(stream, readings, part.cluster, part.at, part.on)
         part = procedure and _with_frozen_flags(_with_frozen_names(procedure, part), part)
     read_histories = readings(Cut(frozen.escalated - 1)).histories
     all_rounds = bool(frozen.file.all_rounds)
@@ -184,7 +186,7 @@ def reproduce_hearing(
     )
     if rebuilt_file and frozen.file.attributions is None:  # earlier versions sealed none
         file = rebuilt_file.file.model_copy(update={"attributions": None})
-        rebuilt_file = rebuilt_file._replace(file=file, sha256=digest(file))
+        rebuilt_file = rebuilt_file._replace(file=file, sha256=hearing_file_digest(file))
     return rebuilt_file and _with_frozen_stage(rebuilt_file, frozen.file.card)
 
 
@@ -194,10 +196,12 @@ def _with_frozen_names(procedure: ProcedureHeard, frozen: ProcedureHeard) -> Pro
     Files that earlier versions froze say «UBND quận» and «Hội đồng TĐKT quận» where findings
     now have the shorter names. Their hashes must still match.
     """
-    old_texts = {_DISTRICTS.sub(r"\1", finding.says): finding.says for finding in frozen.findings}
+    old_texts = {
+        _OLD_BODY_NAMES.sub(r"\1", finding.says): finding.says for finding in frozen.findings
+    }
     findings = (
         finding.model_copy(
-            update={"says": old_texts.get(_DISTRICTS.sub(r"\1", finding.says), finding.says)}
+            update={"says": old_texts.get(_OLD_BODY_NAMES.sub(r"\1", finding.says), finding.says)}
         )
         for finding in procedure.findings
     )
@@ -223,7 +227,7 @@ def _with_frozen_flags(procedure: ProcedureHeard, frozen: ProcedureHeard) -> Pro
     return procedure.model_copy(update={"findings": tuple(findings)})
 
 
-def _with_frozen_stage(rebuilt_file: Prepared, frozen: CardHeard | None) -> Prepared:
+def _with_frozen_stage(rebuilt_file: PreparedHearing, frozen: CardHeard | None) -> PreparedHearing:
     """Return the rebuilt file with the scorecard's stage VERIFIED if it was frozen that way.
 
     Earlier versions used that stage for an agreed scorecard on which the council had only set
@@ -237,10 +241,10 @@ def _with_frozen_stage(rebuilt_file: Prepared, frozen: CardHeard | None) -> Prep
     file = rebuilt_file.file.model_copy(
         update={"card": card.model_copy(update={"stage": frozen.stage})}
     )
-    return rebuilt_file._replace(file=file, sha256=digest(file))
+    return rebuilt_file._replace(file=file, sha256=hearing_file_digest(file))
 
 
-def digest(file: HearingFile) -> str:
+def hearing_file_digest(file: HearingFile) -> str:
     """Return the SHA-256 of a file's canonical JSON, in hexadecimal."""
     return sha256(canonical(file.model_dump(mode="json", exclude_none=True))).hexdigest()
 
@@ -270,7 +274,7 @@ def _sessions(
     return list(dict.fromkeys(m for m in meetings if m))
 
 
-def _parts_of(code: str | None, card: Scorecard, read_histories: Read) -> set[str]:
+def _parts_of(code: str | None, card: Scorecard, read_histories: ReadHistories) -> set[str]:
     """Return the criteria and subgroups within the group or total `code`; empty for a criterion."""
     if not (code and card.leaves) or code in card.leaves:
         return set()
@@ -278,7 +282,7 @@ def _parts_of(code: str | None, card: Scorecard, read_histories: Read) -> set[st
         return {*card.leaves, *card.groups}
     table = CriteriaSet.folded(card.criteria, read_histories([card.criteria])[card.criteria])
     is_issued = card.criteria_version in table.sets
-    criteria = {*table.below(code, card.criteria_version)} if is_issued else set()
+    criteria = {*table.codes_below(code, card.criteria_version)} if is_issued else set()
     groups = {group for group, below in card.groups.items() if criteria >= {*below}}
     return (criteria | groups) - {TOTAL_LINE}
 
@@ -290,7 +294,7 @@ def _file(
     dispute = [
         event
         for event in standing(histories[stream])
-        if all_rounds or type(event.facts) not in COURSE
+        if all_rounds or type(event.facts) not in PROCEDURAL_EVENTS
     ]
     state = Dispute.folded(stream, histories[stream])
     card, award = _card_and_award_streams(stream, matter)
@@ -315,7 +319,7 @@ def _file(
             if isinstance(event.facts, MeetingHeld)
         ),
         open=tuple(_open_matters(card, on_card, standing(histories[award]), matter.criterion)),
-        all_rounds=any(type(event.facts) in COURSE for event in dispute) or None,
+        all_rounds=any(type(event.facts) in PROCEDURAL_EVENTS for event in dispute) or None,
     )
 
 
@@ -323,10 +327,16 @@ def _card(card: Scorecard) -> CardHeard | None:
     """Return a scorecard's points by criterion and scoring layer; None if it has no events."""
     if not card.version:
         return None
-    by_layer = {layer.value.lower(): card.figures(layer) for layer in _layers_reached(card)}
-    sums = {layer.value.lower(): card.sum(layer)[0] for layer in _layers_reached(card)}
-    field_names = {"self": "own"}
+    layers_by_field = {
+        "own" if layer is Layer.SELF else layer.value.lower(): layer
+        for layer in _layers_reached(card)
+    }
+    by_layer = {field: card.figures(layer) for field, layer in layers_by_field.items()}
+    totals = {}
+    for field, layer in layers_by_field.items():
+        totals[field], _ = card.total_and_missing(layer)
     maxima = {criterion: leaf.max for criterion, leaf in card.leaves.items()}
+    # Points stated for a group beyond its criteria are shown as a line of their own, its "rest".
     for line in map(rest_of, card.groups):
         if any(points.get(line) for points in by_layer.values()):
             maxima[line] = NOTHING
@@ -340,14 +350,11 @@ def _card(card: Scorecard) -> CardHeard | None:
             LineHeard(
                 criterion=criterion,
                 max=maximum,
-                **{
-                    field_names.get(name, name): points.get(criterion)
-                    for name, points in by_layer.items()
-                },
+                **{field: points.get(criterion) for field, points in by_layer.items()},
             )
             for criterion, maximum in maxima.items()
         ),
-        **{field_names.get(name, name): total for name, total in sums.items()},
+        **totals,
     )
 
 
@@ -357,7 +364,7 @@ def _layers_reached(card: Scorecard) -> list[Layer]:
     layers = [Layer.SELF]
     if stage not in OPEN_FOR_UNIT:
         layers.append(Layer.REVIEW)
-    if stage in LOCKED:
+    if stage in LOCKED_STAGES:
         layers.append(Layer.AGREED)
     if stage is CardStage.VERIFIED or card.determined:
         layers.append(Layer.COUNCIL)
@@ -386,11 +393,11 @@ def _steps(
 
 def _evidence(events: Sequence[AnyRecorded], criterion: str | None) -> Iterator[EvidenceHeard]:
     for event in events:
-        for nth, paper in enumerate(papers(event.facts, criterion), start=1):
+        for nth, paper in enumerate(evidence_documents(event.facts, criterion), start=1):
             yield EvidenceHeard(position=event.position, nth=nth, file=paper.file or paper.sha256)
 
 
-def papers(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
+def evidence_documents(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
     """Return the documents that an event cites as evidence on `criterion` or for a party."""
     match facts:
         case SelfScoreSubmitted(lines=lines):
@@ -401,7 +408,7 @@ def papers(facts: object, criterion: str | None) -> tuple[DocumentRef, ...]:
             return (e.document,) if e.criterion == criterion else ()
         case DisagreementRaised(documents=shown) | PositionStated(documents=shown):
             return shown
-        case Event() if type(facts) in COURSE:
+        case Event() if type(facts) in PROCEDURAL_EVENTS:
             return documents_of(facts)
         case _:
             return ()
@@ -415,7 +422,7 @@ def _sides(dispute: Sequence[AnyRecorded]) -> Iterator[SideHeard]:
                 side = matter.raised_by
             case PositionStated(stated_by=side) | OpinionReserved(unit=side):
                 pass
-            case _ if type(event.facts) in COURSE and event.whose:
+            case _ if type(event.facts) in PROCEDURAL_EVENTS and event.whose:
                 side = event.whose
             case _:
                 continue
@@ -432,17 +439,14 @@ def _attributions(
     def is_against(objection: AnyRecorded, event: AnyRecorded) -> bool:
         entry, body = objection.facts.entry, objection.by.body
         if entry in events:
-            return is_objected_with(event, events[entry], body)
-        return (
-            event.act_from or event.position
-        ) <= entry <= event.position and event.entered_for in {body, None}
+            return is_covered_by_objection(event, events[entry], body)
+        # The file lacks the event objected to, so check whether the same command recorded both.
+        command_start = event.act_from or event.position
+        return command_start <= entry <= event.position and event.entered_for in {body, None}
 
     for event in (events[position] for position in sorted(file.positions)):
-        originals = (
-            events[position]
-            for position in (event.corrects.replaced if event.corrects else ())
-            if position in events
-        )
+        replaced_positions = event.corrects.replaced if event.corrects else ()
+        originals = (events[position] for position in replaced_positions if position in events)
         entries = [copy for copy in (*originals, event) if not carried_from(copy)]
         against = sorted(
             {o.position for o in objections for copy in entries if is_against(o, copy)}
@@ -488,9 +492,8 @@ def _open_matters(
     )
     closed_at = {event.facts.level: event.position for event in reviews}
     for event in award:
-        if isinstance(event.facts, AwardReviewFlagged) and event.position > closed_at.get(
-            event.facts.level, 0
-        ):
+        facts = event.facts
+        if isinstance(facts, AwardReviewFlagged) and event.position > closed_at.get(facts.level, 0):
             yield OpenHeard(position=event.position, topic=event.topic)
 
 

@@ -45,6 +45,7 @@ from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points
 from ledger.ledger import AsOf, Ledger
+from ledger.projections.cluster_result import ClusterResult
 from ledger.projections.criteria import with_group
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
@@ -56,22 +57,22 @@ from ledger.questions.answer import (
     reason_of,
     version_view,
 )
+from ledger.questions.disagreements.decision_prerequisites import Hindrance, decision_prerequisites
 from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, dispute_rows
-from ledger.questions.disagreements.dispute_options import DisputeOptions, options_in
-from ledger.questions.disagreements.ending import COURSE
-from ledger.questions.disagreements.hearing import papers
-from ledger.questions.disagreements.hindrances import Hindrance, hindrances
-from ledger.questions.disagreements.like_cases import LikeCase, like_cases
+from ledger.questions.disagreements.dispute_options import DisputeOptions, dispute_options
+from ledger.questions.disagreements.ending import PROCEDURAL_EVENTS
+from ledger.questions.disagreements.hearing import evidence_documents
+from ledger.questions.disagreements.precedents import LikeCase, precedents
 from ledger.questions.disagreements.rulings import RulingView, ruling_of
 from ledger.questions.disagreements.stake import DisputeStake, stake_of
 from ledger.questions.disagreements.supposed_cluster import SupposedCluster
 from ledger.questions.disagreements.ties import open_levels, tied_units
-from ledger.questions.inspecting.corrected import first_acts
+from ledger.questions.inspecting.corrections import original_entry_key
 from ledger.questions.organising.council_size import ballot_notes, council_size
-from ledger.questions.owed.debts import debts_around
-from ledger.questions.owed.terms import Debt
+from ledger.questions.owed.debt_types import Debt
+from ledger.questions.owed.debts import debts_of_unit_cluster
 from ledger.questions.scoring.scorecard import LineTold, scorecard
-from ledger.questions.scoring.standings import in_order
+from ledger.questions.scoring.standings import units_in_rank_order
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.steps import asks_for_report
 from ledger.rulebook.unitemised import codes_below
@@ -159,7 +160,7 @@ class AwardStep:
     status: str
 
     @property
-    def done(self) -> str:
+    def verb(self) -> str:
         """Return the step as a Vietnamese verb."""
         return STEPS[self.status]
 
@@ -216,14 +217,14 @@ class HearingSheet(Answer):
     """The cluster's units whose totals are provisional, because criteria await their scorer."""
 
     @property
-    def ruling_supposes(self) -> str:
+    def ruling_caption(self) -> str:
         """Return a Vietnamese caption for what `ruling` assumes: the vote, or acceptance."""
         is_voted = self.ruling and self.ruling.outcome != "ACCEPTED"
         return "Theo kết quả biểu quyết" if is_voted else "Nếu chấp nhận ý kiến"
 
     @property
     def provisional_note(self) -> str:
-        """Return in Vietnamese whose totals are provisional, or nothing if every total is whole."""
+        """Return in Vietnamese whose totals are provisional; "" if all are fully scored."""
         units = ", ".join(self.partly_scored)
         return units and f"Tổng điểm của {units} là tạm tính: tiêu chí chưa chấm giữ điểm tự chấm."
 
@@ -252,14 +253,14 @@ class HearingSheet(Answer):
         return [effect for effect in self.effects if (effect.unit, effect.criterion) != line]
 
     @property
-    def earlier(self) -> tuple[EventTold, ...]:
+    def earlier_course(self) -> tuple[EventTold, ...]:
         """Return the procedural events before the decision; none if all are escalations."""
         before = [e for e in self.course if not self.decision or e.order < self.decision.order]
         return tuple(before) if any(e.topic != DisagreementEscalated.topic for e in before) else ()
 
     @property
-    def interested(self) -> set[str]:
-        """Return the units that are parties, or whose award hangs on it."""
+    def interested_units(self) -> set[str]:
+        """Return the codes of the parties, and of the units whose award is at stake."""
         return {*(party.code for party in self.matter.parties if party.code), *self.stake.units}
 
 
@@ -277,10 +278,10 @@ def hearing_sheet(
     Raises `Unknown` if the disagreement did not exist at the requested point in time.
     """
     cut, moment = ledger.cut(as_of, valid_on)
-    return sheet_in(ledger, ledger.reckoning(cut), moment, season, code, tried)
+    return hearing_sheet_in(ledger, ledger.reckoning(cut), moment, season, code, tried)
 
 
-def sheet_in(
+def hearing_sheet_in(
     ledger: Ledger,
     reckoning: Reckoning,
     moment: AsOf,
@@ -298,7 +299,7 @@ def sheet_in(
                 f"không có ý kiến khác nhau {code} trong năm thi đua {season}",
                 f"There is no disagreement {code} in the season {season}.",
             )
-        ).among(Dispute.stream_prefix(season), code)
+        ).with_missing_code(Dispute.stream_prefix(season), code)
     row = rows[0]
     cut, valid_on = reckoning.cut, reckoning.valid_on
     unit = row.unit or row.raised_by
@@ -312,26 +313,29 @@ def sheet_in(
     card = with_group(
         reckoning, Scorecard.folded(card_stream, histories[card_stream]), row.criterion
     )
-    on_card = row.criterion is not None and card.has(row.criterion)
+    on_card = row.criterion is not None and card.has_criterion_or_group(row.criterion)
     cluster = SupposedCluster(reckoning, season, unit)
     versions = FactVersions(histories[stream], reckoning)
     peers = {u: cluster.figure(u, row.criterion) for u in cluster.result.units}
     year = Season.folded(season_stream, histories[season_stream])
     head = _head(ledger, year, row, cut)
-    rules = ledger.regulations.of(year, valid_on or ledger.today())
+    rules = ledger.regulations.for_season(year, valid_on or ledger.today())
     arose = arose_on(ledger, state, cut)
     sessions = tuple(s for s in _sessions(ledger, season, cut) if s.held_on >= arose)
     result = cluster.result
-    ranking = in_order(result.placing) if row.kind in {"RANKING", "NOMINATION"} else ()
     stake = stake_of(reckoning, state, trial_points, cluster)
     ruling = ruling_of(ledger, reckoning, state, cluster)
-    shifted_units = (shift.unit for shift in (ruling.shifts if ruling else ()) if shift.at_stake)
-    affected_units = [u for u in (*stake.units, *shifted_units) if u in result.units]
-    steps = {u: _furthest_award_step(result.units[u].award, rules) for u in affected_units}
+    steps = _award_steps_at_stake(result, stake, ruling, rules)
     award_step = _furthest_award_step(Award.folded(award_stream, histories[award_stream]), rules)
-    steps |= {unit: award_step} if award_step and award_step.status == "GRANTED" else {}
+    if award_step and award_step.status == "GRANTED":  # shown even if it is not at stake
+        steps[unit] = award_step
+    # The tie-breaks on award quotas that this disagreement's decisions caused.
     ties = [event for event in result.guidance.past if event.causation in state.positions]
-    course = [version_view(event, versions) for event in state.past if type(event.facts) in COURSE]
+    course = [
+        version_view(event, versions)
+        for event in state.past
+        if type(event.facts) in PROCEDURAL_EVENTS
+    ]
     return HearingSheet(
         as_of=cut_view(moment),
         valid_on=valid_on,
@@ -346,38 +350,54 @@ def sheet_in(
         partly_scored=tuple(peer for peer, member in result.units.items() if member.score.lacking),
         sides=tuple(_sides(row, head, card, histories[card_stream], events, versions)),
         report=_last_event_view(events, DisagreementEscalated),
-        consequences=options_in(reckoning, state, cluster, trial_points),
+        consequences=dispute_options(reckoning, state, cluster, trial_points),
         award=award_step,
-        like=like_cases(ledger, stream, cut),
+        like=precedents(ledger, stream, cut),
         ballot=_ballot(reckoning, state, events),
         decision=_last_event_view(events, CouncilDecisionIssued) if state.decision else None,
         session=sessions[-1] if sessions else None,
         sessions=sessions,
         council_size=council_size(reckoning, season, valid_on or ledger.today()),
-        votable=state.votable,
+        votable=state.can_record_ballot,
         decidable=state.is_decidable(needs_report=asks_for_report(rules)),
-        waits_for=hindrances(rules, row),
+        waits_for=decision_prerequisites(rules, row),
         stake=stake,
         ruling=ruling,
         under_way={peer: step for peer, step in steps.items() if step},
         course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
-        fact=event_view(reckoning.chosen([row.fact_at])[0]) if row.fact_at else None,
+        fact=event_view(reckoning.events_at([row.fact_at])[0]) if row.fact_at else None,
         effects=state.decision.effects if state.decision else (),
         orders=_tie_orders(ties, state),
-        standings=tuple(
-            PeerPoints(unit=peer, points=total, rank=result.placing.ranks[peer])
-            for peer in ranking
-            if (total := result.units[peer].score.figure) is not None
-        ),
+        standings=tuple(_ranked_totals(result)) if row.kind in {"RANKING", "NOMINATION"} else (),
         tied=tied_units(result, state.matter),
         open_tie=next(iter(open_levels(result, state.matter)), None),
         owed=tuple(
             debt
-            for debt in debts_around(reckoning, season, ledger.today(), unit)
+            for debt in debts_of_unit_cluster(reckoning, season, ledger.today(), unit)
             if _belongs_on_sheet(debt, row, state)
         ),
         peers=_highest_first(peers),
     )
+
+
+def _award_steps_at_stake(
+    result: ClusterResult, stake: DisputeStake, ruling: RulingView | None, rules: Regulation
+) -> dict[str, AwardStep | None]:
+    """Return how far the award has come for each member that the decision could affect."""
+    affected_units = [*stake.units]
+    if ruling:
+        affected_units += (shift.unit for shift in ruling.shifts if shift.at_stake)
+    return {
+        unit: _furthest_award_step(result.units[unit].award, rules)
+        for unit in affected_units
+        if unit in result.units
+    }
+
+
+def _ranked_totals(result: ClusterResult) -> Iterator[PeerPoints]:
+    for unit in units_in_rank_order(result.placing):
+        if (total := result.units[unit].score.figure) is not None:
+            yield PeerPoints(unit=unit, points=total, rank=result.placing.ranks[unit])
 
 
 def _tie_orders(ties: Sequence[AnyRecorded], state: Dispute) -> dict[str, tuple[str, ...]]:
@@ -392,7 +412,7 @@ def _tie_orders(ties: Sequence[AnyRecorded], state: Dispute) -> dict[str, tuple[
 
 
 def _belongs_on_sheet(debt: Debt, row: DisputeRow, state: Dispute) -> bool:
-    """Return whether a debt is the disagreement's own, or one of its unit that bears on it."""
+    """Return whether a follow-up action is the disagreement's own, or a related one of its unit."""
     if debt.dispute == row.dispute:
         return True
     if state.is_closed and debt.level and debt.unit == row.unit and not debt.dispute:
@@ -413,15 +433,18 @@ def scored_line(ledger: Ledger, season: str, unit: str, code: str, cut: Cut) -> 
     reckoning = ledger.reckoning(cut)
     card = with_group(reckoning, reckoning.state(Scorecard, season, unit), code)
     line = line_or_group(ledger, card, code, reckoning.cut)
-    return line if card.has(code) else None
+    return line if card.has_criterion_or_group(code) else None
 
 
 def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineTold | None:
     """Return a scorecard's line; for a known group or the total, with its maximum and sums."""
-    view = scorecard(ledger, card.code(1), card.code(2), as_of=cut.position, valid_on=cut.valid_on)
+    season = Scorecard.part(card.stream, "season")
+    unit = card.unit
+    view = scorecard(ledger, season, unit, as_of=cut.position, valid_on=cut.valid_on)
     line = next((line for line in view.lines if line.criterion == code), None)
     if code not in card.groups:
         return line
+    # The group gets a sum in each scoring layer in which its first criterion has points.
     first = next(part for part in view.lines if part.criterion in card.groups[code])
     layers = zip(Layer, ("own", "review", "agreed", "council"), strict=True)
     sums: dict[str, Any] = {
@@ -437,7 +460,7 @@ def line_or_group(ledger: Ledger, card: Scorecard, code: str, cut: Cut) -> LineT
 def _head(ledger: Ledger, season: Season, row: DisputeRow, cut: Cut) -> str | None:
     """Return the unit that led the cluster when the disagreement was raised."""
     cluster = ledger.state(Cluster, row.cluster, until=cut)
-    return cluster.holder("HEAD", season.within(row.raised_on), season.code(1))
+    return cluster.holder("HEAD", season.clamp_date(row.raised_on), season.code(1))
 
 
 def _side_of(recorded: AnyRecorded, head: str | None) -> tuple[str, Role]:
@@ -467,9 +490,9 @@ def _sides(
         event.order for event in events if isinstance(event.facts, DisagreementRaised)
     )
     statements = [
-        entry
-        for entry in _figures_set(card, history, row.criterion)
-        if entry[0].order < raising_order
+        (event, points)
+        for event, points in _figures_set(card, history, row.criterion)
+        if event.order < raising_order
     ]
     statements += [
         (event, vars(event.facts).get("claimed", vars(event.facts).get("points")))
@@ -480,32 +503,38 @@ def _sides(
     by_side: dict[tuple[str, Role], list[tuple[AnyRecorded, Decimal | None]]] = {}
     for recorded, points in statements:
         by_side.setdefault(_side_of(recorded, head), []).append((recorded, points))
-    first = (row.raised_by, Role.MEMBER)
+    raising_side = (row.raised_by, Role.MEMBER)
+    # A silent party is a side too. Only as a member or the head can one body be a second side.
     for party in row.parties:
-        code, role = head if party.role == Role.HEAD else party.code, Role(party.role)
-        if code and (role in {Role.MEMBER, Role.HEAD} or code not in dict(by_side.keys())):
+        code = head if party.role == Role.HEAD else party.code
+        role = Role(party.role)
+        is_listed = any(body == code for body, _ in by_side)
+        if code and (role in {Role.MEMBER, Role.HEAD} or not is_listed):
             by_side.setdefault((code, role), [])
-    for body, role in sorted(by_side, key=lambda side: side != first):
+    for body, role in sorted(by_side, key=lambda side: side != raising_side):
         entries = by_side[body, role]
         yield SideView(
             body=body,
             role=role.value,
             role_name=row.head if role is Role.HEAD else role.viet,
-            raised=(body, role) == first,
+            raised=(body, role) == raising_side,
             statements=tuple(
                 Statement(
                     event=version_view(event, versions)
                     if event.position in versions.events
                     else event_view(event),
                     points=points,
-                    says=_words(event.facts, row.criterion),
+                    says=_stated_reason(event.facts, row.criterion),
                 )
                 for event, points in entries
             ),
             papers=tuple(
                 ShownPaper(document=paper, position=event.position)
                 for event, _ in entries
-                for paper in (*_letter(event), *papers(event.facts, row.criterion))
+                for paper in (
+                    *_source_document(event),
+                    *evidence_documents(event.facts, row.criterion),
+                )
             ),
         )
 
@@ -529,21 +558,21 @@ def _figures_set(
     lines = {code, *codes_below(card.groups, code)}
     replayed_card = Scorecard(stream=card.stream)
     last = {}
-    entry_of = first_acts(history)
+    entry_of = original_entry_key(history)
     for recorded, moves in changes:
-        replayed_card = replayed_card.after(recorded).knowing(code, card.groups[code])
+        replayed_card = replayed_card.after(recorded).with_group(code, card.groups[code])
         if any(move.criterion in lines for move in moves):
             layer = Layer.SELF if moves[0].layer == "SELF" else Layer.COUNCIL
             last[entry_of(recorded)] = recorded, replayed_card.figure(code, layer)
     yield from last.values()
 
 
-def _letter(statement: AnyRecorded) -> tuple[DocumentRef, ...]:
+def _source_document(statement: AnyRecorded) -> tuple[DocumentRef, ...]:
     """Return the source document from which a side's statement was entered, if any."""
     return (statement.source,) if statement.source and Dispute.owns(statement.stream) else ()
 
 
-def _words(facts: Event, criterion: str | None) -> str | None:
+def _stated_reason(facts: Event, criterion: str | None) -> str | None:
     """Return what a side said: its reason, or the note on the criterion in its self-score."""
     if isinstance(facts, SelfScoreSubmitted):
         return next((n.note for n in facts.notes if n.criterion == criterion), None)
@@ -571,7 +600,7 @@ def _ballot(
         votes=state.ballot.votes if state.ballot else (),
         dissent=vote.dissent,
         motion=state.ballot.motion if state.ballot else None,
-        result=state.ballot.motion_words() or None if state.ballot else None,
+        result=(state.ballot.motion_words() or None) if state.ballot else None,
         meeting=vote.meeting.rpartition("/")[2] if vote.meeting else None,
     )
 
@@ -579,11 +608,13 @@ def _ballot(
 def _furthest_award_step(award: Award, rules: Regulation) -> AwardStep | None:
     """Return the furthest step of an award: granted, proposed or nominated, the highest first."""
     granted_level = next(
-        (level for level in rules.in_order(award.levels) if award.granted(level)), None
+        (level for level in rules.in_order(award.levels) if award.is_granted(level)), None
     )
     for level, status in (
-        (granted_level, "GRANTED"), (award.proposed, "PROPOSED"), (award.nominated, "NOMINATED"),
-    ):  # fmt: skip
+        (granted_level, "GRANTED"),
+        (award.proposed_level, "PROPOSED"),
+        (award.nominated, "NOMINATED"),
+    ):
         if level is not None:
             return AwardStep(level=level, status=status)
     return None

@@ -1,12 +1,18 @@
 """Query: the nominations, proposals and grants that lost their award slot, and the cause.
 
-Quotas limit each award («level») to a few slots («places»), which go to the best-ranked
-units. For example, a nominee loses its slot when the council gives a rival more points.
+Quotas limit each award («level») to a few slots («places»), which go to the best-ranked units of a
+cluster. For example, a nominee loses its slot when the council gives a rival more points. The
+units `inside` hold a slot, and the `contending` ones may yet get one through a tie.
 
 A slot is lost if the unit holds none today, but held one at a step of its award
 (nomination, proposal or grant), either as the ledger knew it then or by the dates of the
 documents. A nomination that never had a slot loses none: clusters vote, and may nominate
 such a unit.
+
+To find the cause, the cluster's year is replayed, and each command that changed a slot is matched
+with the council's decisions on disagreements. A decision may change things itself, or «refer» a
+record back to the organisation that made it, whose later event then «carries it out». A
+`Reckoning` is a view of the journal at a point in time, and `@reckoned` memoises a function of one.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -20,18 +26,23 @@ from ledger.aggregates.guidance import QuotaTieDecided
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
-from ledger.projections.cluster_result import ClusterResult, cluster_result, histories_of, result_of
+from ledger.projections.cluster_result import (
+    ClusterResult,
+    cluster_histories,
+    cluster_result,
+    result_from_histories,
+)
 from ledger.projections.history import units_of
 from ledger.projections.inversions import happened_after
 from ledger.projections.projection import kind_of
-from ledger.projections.rosters import bearing_on, rosters
+from ledger.projections.rosters import rosters, streams_relevant_to
 from ledger.questions.awarding.award_grounds import AwardGrounds
-from ledger.questions.awarding.nominations import ENDINGS, dropped_in
+from ledger.questions.awarding.ended_nominations import ENDINGS, ended_nominations
 from ledger.questions.awarding.outcomes import OutcomeStep, cluster_outcomes
-from ledger.questions.disagreements.disputed import is_referred, outside_fact
+from ledger.questions.disagreements.disputed_facts import is_referral_open, outside_fact
 from ledger.rulebook.placing import AwardPlaces
 
-OUTSIDE = ("party-rating", "reprimand", "conduct")
+REFERABLE_STREAM_KINDS = ("party-rating", "reprimand", "conduct")
 """The kinds of streams whose records a decision refers back to the organisation that made them."""
 
 
@@ -43,13 +54,13 @@ class MovedPlace(NamedTuple):
     decision: AnyRecorded | None
 
     @property
-    def lost(self) -> set[str]:
+    def lost_awards(self) -> set[str]:
         """The awards for which the unit held a slot or was tied, and is now out."""
         before, after = self.step.before, self.step.after
         return {*before.inside, *({*before.tied} - {*after.tied})} - {*after.inside}
 
     @property
-    def won(self) -> set[str]:
+    def won_awards(self) -> set[str]:
         """The awards for which the unit gained a slot."""
         return {*self.step.after.inside} - {*self.step.before.inside}
 
@@ -71,40 +82,48 @@ class LostPlace(NamedTuple):
     is_unfit: bool = False
 
 
-def carries_out(  # noqa: PLR0911 — one for each kind of step
-    decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecorded
-) -> bool:
+def carries_out(decision: dispute.CouncilDecisionIssued, stream: str, step: AnyRecorded) -> bool:
     """Return whether the event `step` is of a kind that implements the council's decision.
 
-    `stream` is the stream of the decided disagreement.
+    No event links the two, so this compares `step` with what was disputed (`matter`) and with the
+    organisation asked to reconsider (`referred_to`). `stream` is that of the disagreement.
     """
-    matter, facts, body = decision.matter, step.facts, decision.referred_to
-    if decision.applies_fact and not isinstance(facts, dispute.PositionStated):
-        return bool(body) and type(facts) is award.AwardCancelled and matter.unit in units_of(step)
+    matter, facts = decision.matter, step.facts
+    if isinstance(facts, dispute.PositionStated):  # the reply to the council
+        return (step.stream, facts.stated_by) == (stream, decision.referred_to)
+    if decision.applies_fact:  # a fact was upheld against the unit, so its award is to be reviewed
+        is_cancellation = type(facts) is award.AwardCancelled
+        return bool(decision.referred_to) and is_cancellation and matter.unit in units_of(step)
     if isinstance(facts, award.AwardNominated) and matter.kind == "NOMINATION":
         if facts.level != matter.level:  # the unit that was replaced gets another award
-            is_moved = decision.carried_out or decision.chosen_level
-            return bool(is_moved) and matter.unit in units_of(step)
-        return bool(body) and (decision.chosen or matter.instead) in units_of(step)
+            is_replaced = decision.carried_out or decision.chosen_level
+            return bool(is_replaced) and matter.unit in units_of(step)
+        return bool(decision.referred_to) and (decision.chosen or matter.instead) in units_of(step)
     if isinstance(facts, QuotaTieDecided | award.AwardNominated):
-        is_open = body or type(facts) is QuotaTieDecided
-        return bool(is_open) and matter.kind == "RANKING" and decision.outcome != "STANDS"
+        # The council breaks a tie itself; a nomination follows only from a referral.
+        is_expected = decision.referred_to or type(facts) is QuotaTieDecided
+        return bool(is_expected) and matter.kind == "RANKING" and decision.outcome != "STANDS"
+    return bool(decision.referred_to) and _revises_referred_matter(decision, step)
+
+
+def _revises_referred_matter(decision: dispute.CouncilDecisionIssued, step: AnyRecorded) -> bool:
+    """Return whether `step` changes the points, criterion or record that was referred back."""
+    matter, facts = decision.matter, step.facts
     if isinstance(facts, scorecard.ReprimandReversed):
-        return bool(body) and matter.unit in units_of(step)
+        return matter.unit in units_of(step)
     if isinstance(facts, CriteriaSetIssued | scorecard.CriterionAdjusted):
-        line = vars(facts).get("criterion", matter.criterion)
-        return bool(body) and (matter.kind, matter.criterion) == ("CRITERION", line)
+        # A reissued set of criteria names no single one, so it matches the disputed one.
+        criterion = vars(facts).get("criterion", matter.criterion)
+        return (matter.kind, matter.criterion) == ("CRITERION", criterion)
     if isinstance(facts, scorecard.CouncilScoreDetermined) and matter.kind == "CRITERION":
-        return bool(body) and all(line.criterion == matter.criterion for line in facts.lines)
-    if isinstance(facts, dispute.PositionStated):
-        return (step.stream, facts.stated_by) == (stream, body)
-    is_its_fact = kind_of(step.stream) in OUTSIDE and matter.unit in units_of(step)
-    return bool(body) and is_its_fact and body in {step.whose, step.author.body}
+        return all(line.criterion == matter.criterion for line in facts.lines)
+    is_on_unit = kind_of(step.stream) in REFERABLE_STREAM_KINDS and matter.unit in units_of(step)
+    return is_on_unit and decision.referred_to in {step.whose, step.author.body}
 
 
 def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bool:
     """Return whether `step` is an organisation's first change to a record referred back to it."""
-    if kind_of(step.stream) not in OUTSIDE or step.corrects:
+    if kind_of(step.stream) not in REFERABLE_STREAM_KINDS or step.corrects:
         return False
     earlier = reckoning.at((step.act_from or step.position) - 1)
     case_code = vars(step.facts).get("code")
@@ -116,16 +135,20 @@ def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bo
         fact = outside_fact(state, earlier.below)
         if not fact or fact.stream != step.stream:
             continue
-        if vars(fact.facts).get("code") in {None, case_code} and is_referred(earlier, state, fact):
+        if vars(fact.facts).get("code") in {None, case_code} and is_referral_open(
+            earlier, state, fact
+        ):
             return True
     return False
 
 
 @reckoned
-def decisions_in(reckoning: Reckoning, season: str, cluster: str) -> Sequence[AnyRecorded]:
-    """Return in order the decisions on a cluster's disagreements whose outcome is not STANDS."""
+def changing_decisions(reckoning: Reckoning, season: str, cluster: str) -> Sequence[AnyRecorded]:
+    """Return in order the decisions on a cluster's disagreements, except STANDS ones."""
     streams = (
-        bearing_on(reckoning, cluster, dispute.Dispute.stream_prefix(season)) if cluster else ()
+        streams_relevant_to(reckoning, cluster, dispute.Dispute.stream_prefix(season))
+        if cluster
+        else ()
     )
     events = (r for history in reckoning.histories(streams).values() for r in standing(history))
     decisions = (r for r in events if type(r.facts) is dispute.CouncilDecisionIssued)
@@ -136,14 +159,16 @@ def decisions_in(reckoning: Reckoning, season: str, cluster: str) -> Sequence[An
 
 def moved_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
     """Return, by unit and in order, how decisions changed the places in a cluster."""
-    moves = _moves(reckoning, season, cluster) if decisions_in(reckoning, season, cluster) else ()
+    moves = (
+        _moves(reckoning, season, cluster) if changing_decisions(reckoning, season, cluster) else ()
+    )
     return [move for move in moves if move.decision]
 
 
 @reckoned
 def _moves(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
     """Return every change of award slots in a cluster. Slow: it replays the cluster's year."""
-    decisions = decisions_in(reckoning, season, cluster)
+    decisions = changing_decisions(reckoning, season, cluster)
     on = reckoning.valid_on or reckoning.state(Season, season).ends_on or date.max
     return [
         MovedPlace(unit, step, next(reversed(_causes(decisions, step.events)), None))
@@ -186,33 +211,42 @@ def lost_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[Los
     if not cluster:
         return ()
     full_result = cluster_result(reckoning, season, cluster)
-    if not any(member.award.past for member in full_result.staying):
+    if not any(member.award.past for member in full_result.current_members):
         return ()
-    result = full_result.as_asked
-    endings = dropped_in(result)
+    result = full_result.as_requested  # no slots are filled for awards that nobody requested
+    endings = ended_nominations(result)
     open_losses = []
-    for member in result.staying:
+    for member in result.current_members:
         awards = member.award
         for level in result.rules.in_order(filter(awards.stages_in_quota, awards.levels)):
-            reviews = (r for r in awards.past if type(r.facts) is award.AwardReviewClosed)
-            on_level = (r for r in reviews if r.facts.level == level and not r.facts.complaint)
-            reviewed_at = max(map(_typed_at, on_level), default=0)
+            reviewed_at = _last_review_position(awards, level)
             ending = endings.get((member.unit, level))
-            is_open = ending == ENDINGS["REPLACED"] and due_instead(full_result, member.unit, level)
-            if is_open or not ending:
-                losses = [*_losses(reckoning, result, awards, level)]
-                open_losses += [loss for position, loss in losses[-1:] if position > reviewed_at]
+            # An ended nomination still needs attention if the unit is due another award instead.
+            needs_attention = not ending or (
+                ending == ENDINGS["REPLACED"] and award_due_instead(full_result, member.unit, level)
+            )
+            if needs_attention and (losses := [*_losses(reckoning, result, awards, level)]):
+                lost_at, latest_loss = losses[-1]
+                if lost_at > reviewed_at:
+                    open_losses.append(latest_loss)
     return open_losses
 
 
-def due_instead(result: ClusterResult, unit: str, lost_level: str) -> str | None:
+def _last_review_position(awards: award.Award, level: str) -> int:
+    """Return where an award's review was last closed, other than on a complaint; 0 if never."""
+    reviews = (r for r in awards.past if type(r.facts) is award.AwardReviewClosed)
+    on_level = (r for r in reviews if r.facts.level == level and not r.facts.complaint)
+    return max(map(_first_position, on_level), default=0)
+
+
+def award_due_instead(result: ClusterResult, unit: str, lost_level: str) -> str | None:
     """Return the award for which a unit that lost a place can now be nominated.
 
     A lower award counts even if nobody asks for it any more, since its nominee has moved up.
     """
     rules, awards = result.rules, result.units[unit].award
-    lower = (c for c in result.placing.gives(unit) if rules.rank[c] > rules.rank[lost_level])
-    codes = (*result.as_asked.placing.gives(unit), *lower)
+    lower = (c for c in result.placing.awards_of(unit) if rules.rank[c] > rules.rank[lost_level])
+    codes = (*result.as_requested.placing.awards_of(unit), *lower)
     return next((c for c in codes if c in rules.requestable and not awards.stages(c)), None)
 
 
@@ -220,14 +254,16 @@ def _losses(
     reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
 ) -> Iterator[tuple[int, LostPlace]]:
     """Yield (position, loss) for each loss of an award's slot or nomination."""
-    season, unit = awards.code(1), awards.code(2)
+    season, unit = awards.code(1), awards.code(2)  # the stream is award/<season>/<unit>
     steps = awards.verdict_events(level)
     if by_rank := _loss_by_rank(reckoning, result, awards, level):
         yield by_rank
-    for event in () if awards.is_nominated(level) else awards.past:
+    if awards.is_nominated(level):
+        return
+    for event in awards.past:
         is_ended = type(event.facts) is award.NominationEnded and event.facts.level == level
         if is_ended and any(r.order < event.order for r in steps[1:]):
-            for cause in _causes(decisions_in(reckoning, season, result.cluster), [event]):
+            for cause in _causes(changing_decisions(reckoning, season, result.cluster), [event]):
                 yield (
                     event.position,
                     LostPlace(unit, level, steps[-1], cause, cause, is_by_rank=False),
@@ -237,7 +273,11 @@ def _losses(
 def _loss_by_rank(
     reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
 ) -> tuple[int, LostPlace] | None:
-    """Return (position, loss) if an award lost its slot; None if it has one, or never had one."""
+    """Return (position, loss) if an award lost its slot; None if it has or never had one.
+
+    Also None unless a council's decision took the slot, or the unit was overtaken or ceased to
+    qualify. A slot that only award events moved is not reported.
+    """
     season, unit, cluster = awards.code(1), awards.code(2), result.cluster
     places = result.placing.awards.get(level) if result.has_places else None
     if not places or unit in places.inside:
@@ -245,22 +285,20 @@ def _loss_by_rank(
     is_overtaken = _is_overtaken(result, unit, level)
     steps = awards.verdict_events(level)
     is_unfit = not is_overtaken and _is_unfit(result, unit, level)
-    if not (is_overtaken or is_unfit or decisions_in(reckoning, season, cluster)):
+    if not (is_overtaken or is_unfit or changing_decisions(reckoning, season, cluster)):
         return None
-    moments = (moment for step in reversed(steps) for moment in (_typed_at(step), step.on))
-    earlier = (_places_at(reckoning, season, cluster, moment).get(level) for moment in moments)
-    # A unit that was tied for the slot then, and still is, has lost nothing.
-    if not any(
-        unit in past_places.inside or unit in {*past_places.contending} - {*places.contending}
-        for past_places in filter(None, earlier)
-    ):
+    if not _was_better_placed(reckoning, cluster, awards, level, places):
         return None
-    losses = [m for m in _moves(reckoning, season, cluster) if m.unit == unit and level in m.lost]
+    losses = [
+        move
+        for move in _moves(reckoning, season, cluster)
+        if move.unit == unit and level in move.lost_awards
+    ]
     # The replay shows no loss if the document that gave the slot was entered after the one that
     # took it away.
     if not losses:
         loss = LostPlace(unit, level, steps[-1], steps[-1], None, is_by_rank=True)
-        return (_typed_at(steps[0]), loss) if is_overtaken else None
+        return (_first_position(steps[0]), loss) if is_overtaken else None
     _, move, decision = losses[-1]
     # Ignore award events: a vote or grant that moves a slot is deliberate and needs no warning.
     grounds = [r for r in move.events if not award.Award.owns(r.stream)]
@@ -271,22 +309,41 @@ def _loss_by_rank(
     return move.position, loss._replace(is_unfit=is_unfit and not decision)
 
 
+def _was_better_placed(
+    reckoning: Reckoning, cluster: str, awards: award.Award, level: str, today: AwardPlaces
+) -> bool:
+    """Return whether at a step of its award a unit held a slot, or was tied and no longer is."""
+    season, unit = awards.code(1), awards.code(2)
+    for step in reversed(awards.verdict_events(level)):
+        for moment in (_first_position(step), step.on):  # as recorded then, and as dated then
+            places_then = _places_at(reckoning, season, cluster, moment).get(level)
+            if places_then and (
+                unit in places_then.inside
+                or unit in {*places_then.contending} - {*today.contending}
+            ):
+                return True
+    return False
+
+
 def _is_unfit(result: ClusterResult, unit: str, level: str) -> bool:
-    """Return whether a nomination or proposal no longer qualifies; a grant gets a review flag."""
+    """Return whether a nomination or proposal no longer qualifies; False for a granted award."""
     member = result.units[unit]
     if member.award.status(level) not in {"NOMINATED", "PROPOSED"}:
         return False
     grounds = AwardGrounds(member, member.award.verdict_events(level)[-1])
-    return grounds.has_lapsed and bool(grounds.now and grounds.now.headline != "PENDING")
+    return grounds.has_lapsed and bool(
+        grounds.current_verdict and grounds.current_verdict.headline != "PENDING"
+    )
 
 
 def _is_overtaken(result: ClusterResult, unit: str, level: str) -> bool:
     """Return whether only its rank keeps a unit from an award, and it has no higher one."""
     placing, rules = result.placing, result.rules
-    ladder = {*placing.gives(unit), *placing.may_give(unit)} - {*rules.titles}
+    # Rank 0 is the highest award. Titles are held beside an award, so they are not compared.
+    ladder = {*placing.awards_of(unit), *placing.tied_awards_of(unit)} - {*rules.titles}
     has_risen = level not in rules.titles and any(rules.rank[c] < rules.rank[level] for c in ladder)
     grounds = placing.grounds[unit]
-    return grounds.admits(level) and not grounds.lowers and not has_risen
+    return grounds.qualifies_for(level) and not grounds.is_downgraded and not has_risen
 
 
 @reckoned
@@ -297,8 +354,8 @@ def _places_at(
 
     Today's members and quotas are used, so that only points and facts differ from today's.
     """
-    today = cluster_result(reckoning, season, cluster).as_asked
-    histories = histories_of(reckoning, season, cluster, today.members)
+    today = cluster_result(reckoning, season, cluster).as_requested
+    histories = cluster_histories(reckoning, season, cluster, today.members)
     earlier = {}
     for stream, history in histories.items():
         if isinstance(moment, int):
@@ -308,10 +365,10 @@ def _places_at(
         if len(events) < len(history) and not Season.owns(stream):
             earlier[stream] = events
     result = today
-    if not all(map(award.Award.owns, earlier)) or (
-        earlier and decisions_in(reckoning, season, cluster)
-    ):
-        past_result = result_of(
+    # Later award events alone are ignored, unless the council has changed something by a decision.
+    have_facts_changed = not all(map(award.Award.owns, earlier))
+    if have_facts_changed or (earlier and changing_decisions(reckoning, season, cluster)):
+        past_result = result_from_histories(
             season, cluster, today.members, today.rules, {**histories, **earlier}
         )
         result = replace(today, units=past_result.units, guidance=past_result.guidance)
@@ -323,6 +380,6 @@ def _is_declaration(event: AnyRecorded) -> bool:
     return type(event.facts) is EnteredInError
 
 
-def _typed_at(step: AnyRecorded) -> int:
+def _first_position(step: AnyRecorded) -> int:
     """Return the position at which a step was first recorded, before any correction."""
     return min(step.corrects.replaced if step.corrects else (), default=step.position)

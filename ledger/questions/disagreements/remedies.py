@@ -1,12 +1,18 @@
 """Defines, for each kind of disagreement, what the council's decision records and who follows up.
 
-The «matter» is what is disputed, and each kind has a remedy class (table in docs/rules.md).
-Its «parts» are the commands that `dispute.decide` runs with the decision; previews simulate
-them, and the decision's document describes them. What remains is referred to a «body»
-(organisation), which then has a «debt» (open task) with «ways» (commands that discharge it).
+Units compete for awards in clusters, each led by a «head» unit. The council decides the disputes
+that a cluster cannot settle. The «matter» is what is disputed: the unit `raised_by` contests a
+result of `unit`, which is itself or a rival. It may cite a «fact», a recorded event such as a
+rating or a reprimand («paper»). A «level» is a kind of award, or the grade of a rating.
 
-Only ACCEPTED carries out a remedy, or a decision with `chosen` or `chosen_level`. STANDS
-changes nothing; in a later round it preserves what the first round did. A decision binds
+Each kind of matter has a remedy class (table in docs/rules.md). Its «parts» are the commands that
+`dispute.decide` runs with the decision; previews simulate them, and the decision's document
+describes them. What remains is referred to a «body» (organisation, described by an `OwedTold`),
+which then has a «debt» (open task) with «ways» (`OwedAct`s: commands that discharge it).
+
+The outcome is ACCEPTED (the matter is upheld), STANDS (rejected) or OTHERWISE (neither side is
+followed). Only ACCEPTED carries out a remedy, or a decision with `chosen` or `chosen_level`. STANDS
+changes nothing; in a reopened dispute it preserves what the first round did. A decision binds
 the standing body (the council's secretariat, or «clerk»), the cluster and its units. Other
 bodies can only be asked.
 """
@@ -23,7 +29,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
 from ledger.aggregates.dispute import CouncilDecisionIssued, Dispute, DisputeMatter, Effect, Outcome
-from ledger.aggregates.dispute.terms import OUTCOMES, OUTSIDE_FACTS
+from ledger.aggregates.dispute.terms import DISPUTABLE_EXTERNAL_TOPICS, OUTCOMES
 from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
@@ -37,33 +43,37 @@ from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import ONE_DAY, DocumentRef
-from ledger.projections.cluster_result import ClusterResult, cluster_result, result_around
+from ledger.projections.cluster_result import ClusterResult, cluster_result, result_of_units_cluster
 from ledger.projections.criteria import with_group
 from ledger.projections.reprimand_account import LineCost
-from ledger.questions.disagreements.disputed import (
-    RATED,
-    is_applied,
-    is_referred,
+from ledger.questions.disagreements.disputed_facts import (
+    RATING_LEVEL_FIELDS,
+    is_cited_fact_upheld,
+    is_referral_open,
     outside_fact,
-    returned_papers,
+    refunded_reprimands,
     stands_against,
 )
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.ties import open_levels, orders_by_award, tied_units
-from ledger.questions.owed.terms import Debt, OwedAct, OwedTold
+from ledger.questions.owed.debt_types import Debt, OwedAct, OwedTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.regulation import PARTY_LEVELS
 from ledger.rulebook.unitemised import codes_below
 
 ACCEPTED_IN_PART = "chấp nhận một phần ý kiến"
-_KEEP = "hoặc trả lời là giữ nguyên"
+_OR_REPLY_THAT_IT_STAYS = "hoặc trả lời là giữ nguyên"
 Parts = list[Act[Any]]
 NewDebt = Callable[..., Debt]
 """Builds the `Debt` of a referral from its description, next step and discharging commands."""
 
 
 class Ruling(NamedTuple):
-    """What the council decides; by default it upholds the matter as it was raised."""
+    """What the council decides; by default it upholds the matter as it was raised.
+
+    `effects` are the points that it sets, `order` is its ranking of tied units, and `chosen` is
+    the unit that it picks as nominee or leader.
+    """
 
     outcome: Outcome | None = "ACCEPTED"
     effects: Sequence[Effect] = ()
@@ -82,18 +92,23 @@ class Ruling(NamedTuple):
         return self.outcome == "OTHERWISE" and not specifics
 
 
-class Upheld(NamedTuple):
+class UpheldScenario(NamedTuple):
     """The hypothetical changes if a matter were upheld and the body concerned complied.
 
-    `parts` are commands to simulate, and `without` are events to leave out. `returned` are
+    `parts` are commands to simulate, and `omitted_events` are events to leave out. `refunds` are
     refunded points by criterion. The `winner` would come first in its open tie.
     """
 
     label: str
     parts: Sequence[Act[Any]] = ()
-    without: Sequence[AnyRecorded] = ()
-    returned: Mapping[str, Decimal] = {}
+    omitted_events: Sequence[AnyRecorded] = ()
+    refunds: Mapping[str, Decimal] = {}
     winner: str | None = None
+
+
+class _PointsChange(NamedTuple):
+    before: Decimal
+    after: Decimal
 
 
 @dataclass(frozen=True)
@@ -107,6 +122,7 @@ class DisputeRemedy:
     fact: AnyRecorded | None = None
     """The disputed rating, finding or document."""
     applies_fact: ClassVar[bool] = False
+    """Whether the disputed fact is to count against the unit, rather than be reconsidered."""
 
     def parts(self, ruling: Ruling) -> Parts:
         """Return the commands that carry out a ruling, apart from setting points."""
@@ -118,7 +134,7 @@ class DisputeRemedy:
         del ruling
         return iter(())
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the body that must follow up; `after` has the cards as the ruling leaves them."""
         del ruling, after
         return None
@@ -133,7 +149,7 @@ class DisputeRemedy:
         del ruling
         return []
 
-    def awaited(self) -> OwedTold | None:
+    def awaited_body(self) -> OwedTold | None:
         """Return who has yet to follow up the recorded decision."""
         if not (body := self.state.awaits) or self._is_fact_void:
             return None
@@ -146,13 +162,13 @@ class DisputeRemedy:
         del debt, body
         return iter(())
 
-    def upheld(self) -> Upheld | None:
+    def upheld_scenario(self) -> UpheldScenario | None:
         """Return the changes to simulate for upholding; None if no rank or award can change."""
         return None
 
-    def award_then(self, unit: str) -> Award:
+    def award_at_decision(self, unit: str) -> Award:
         """Return a unit's awards as of the decision, so that its document's text is stable."""
-        now = self.read.state(Award, self.season, unit)
+        now = self.reckoning.state(Award, self.season, unit)
         if not self.state.decision:
             return now
         return Award.folded(now.stream, [r for r in now.past if r.order < self.decision.order])
@@ -168,13 +184,13 @@ class DisputeRemedy:
         if outcome != "OTHERWISE":
             return outcome
         if (claim := self.state.claimed) is not None:
-            figures = self._disputed_figure(effects)
-            return "ACCEPTED" if figures and figures[1] == claim else outcome
+            change = self._disputed_change(effects)
+            return "ACCEPTED" if change and change.after == claim else outcome
         if self.unit != self.matter.raised_by:
             is_met = self._is_on_reprimand and sum(self._gains(effects).values()) < 0
             return "ACCEPTED" if is_met else outcome
         vote = self.state.ballot
-        motion = vote.motion if vote and vote.ballot.carried else None
+        motion = vote.motion if vote and vote.ballot.has_passed else None
         is_met = any(
             refund >= sum(cost.lost for cost in costs) > 0
             or (motion and motion.outcome == "ACCEPTED")
@@ -191,35 +207,43 @@ class DisputeRemedy:
                 refund < sum(cost.lost + cost.returned for cost in costs)
                 for refund, costs in self._refunds(ruling.effects)
             )
-        figures = self._disputed_figure(ruling.effects)
-        return figures is not None and min(figures[0], claim) < figures[1] < max(figures[0], claim)
+        if (change := self._disputed_change(ruling.effects)) is None:
+            return False
+        return min(change.before, claim) < change.after < max(change.before, claim)
 
-    def _disputed_figure(self, effects: Sequence[Effect]) -> tuple[Decimal, Decimal] | None:
+    def _disputed_change(self, effects: Sequence[Effect]) -> _PointsChange | None:
         """Return the disputed points before and after a decision; None if it does not set them.
 
-        A group or the total also moves with its parts, unless they only itemise its figure.
+        The dispute may be about a group of criteria or the total. That also changes with the
+        criteria in it, except where a change only breaks down points already stated for the group.
         """
         code = self.matter.criterion
-        changes: dict[str, tuple[Decimal, Decimal]] = {}
+        changes: dict[str, _PointsChange] = {}
         for effect in effects:
             if effect.unit != self.unit or effect.before is None:
                 continue
             if effect.criterion == code or not effect.itemises:
-                changes[effect.criterion] = (effect.before, effect.after)
+                changes[effect.criterion] = _PointsChange(effect.before, effect.after)
         if code is None or code in changes:
             return changes.get(code or "")
-        card = self.read.state(Scorecard, self.season, self.unit)
-        earlier = takewhile(lambda event: not self._is_own_decision(event), card.past)
-        card = with_group(self.read, Scorecard.folded(card.stream, [*earlier]), code)
-        if (
-            code not in card.groups
-            or (figure := card.group_figure(code, card.counted_points())) is None
-        ):
+        return self._group_change(code, changes)
+
+    def _group_change(
+        self, group: str, changes: Mapping[str, _PointsChange]
+    ) -> _PointsChange | None:
+        """Return how `changes` to the criteria below a group move its points; None if none do."""
+        card = self.reckoning.state(Scorecard, self.season, self.unit)
+        before_decision = takewhile(lambda event: not self._is_own_decision(event), card.past)
+        card = with_group(self.reckoning, Scorecard.folded(card.stream, [*before_decision]), group)
+        if group not in card.groups:
             return None
-        parts = changes.keys() & codes_below(card.groups, code)
-        outermost = parts.difference(*(codes_below(card.groups, part) for part in parts))
-        gain = sum(changes[part][1] - changes[part][0] for part in outermost)
-        return (figure, figure + gain) if parts else None
+        if (points := card.group_figure(group, card.counted_points())) is None:
+            return None
+        members = changes.keys() & codes_below(card.groups, group)
+        # A changed subgroup already includes the changes below it.
+        outermost = members.difference(*(codes_below(card.groups, code) for code in members))
+        gain = sum(changes[code].after - changes[code].before for code in outermost)
+        return _PointsChange(points, points + gain) if members else None
 
     def _is_own_decision(self, event: AnyRecorded) -> bool:
         facts = event.facts
@@ -249,9 +273,11 @@ class DisputeRemedy:
         if not (gains and may_contest and self.unit == matter.raised_by):
             return
         code = matter.criterion or ""
-        card = with_group(self.read, self.read.state(Scorecard, self.season, self.unit), code)
+        card = with_group(
+            self.reckoning, self.reckoning.state(Scorecard, self.season, self.unit), code
+        )
         criteria = {code, *codes_below(card.groups, code)}
-        for paper in reprimands_in(self.read, self.season, {self.unit}):
+        for paper in reprimands_in(self.reckoning, self.season, {self.unit}):
             costs = [cost for cost in paper.lines if not code or cost.criterion in criteria]
             refund = sum((gains.get(cost.criterion, Decimal(0)) for cost in costs), Decimal(0))
             if refund > 0 and (self.fact is None or paper.forwarded == self.fact.position):
@@ -261,7 +287,7 @@ class DisputeRemedy:
     def _is_on_reprimand(self) -> bool:
         return bool(self.fact and ReprimandBatch.owns(self.fact.stream))
 
-    def outcome_by(self, chosen_unit: str) -> Outcome:
+    def outcome_by_choice(self, chosen_unit: str) -> Outcome:
         """Return the outcome of a decision that names a nominee or leader."""
         if chosen_unit == self.matter.instead:
             return "ACCEPTED"
@@ -277,9 +303,9 @@ class DisputeRemedy:
         return any(vars(r.facts).get("carried_out") for r in self.state.past)
 
     @property
-    def read(self) -> Reckoning:
+    def reckoning(self) -> Reckoning:
         """The view of the journal from which the remedy is computed."""
-        return self.leaders.read
+        return self.leaders.reckoning
 
     @property
     def season(self) -> str:
@@ -299,10 +325,10 @@ class DisputeRemedy:
     @property
     def clerk(self) -> OwedTold:
         """The standing body, which is the council's secretariat."""
-        return self.leaders.owes(Role.STANDING_BODY, None)
+        return self.leaders.role_holder(Role.STANDING_BODY, None)
 
     @property
-    def answer(self) -> OwedAct:
+    def reply_act(self) -> OwedAct:
         """The act by which a body answers the council."""
         return OwedAct("dispute.state-position", {"dispute": self.state.code(2)})
 
@@ -324,16 +350,21 @@ class DisputeRemedy:
         Callers use this only when no valid `fact` was found, so that event was voided.
         """
         position = self.state.past[0].facts.disputed
-        return bool(position and self.read.chosen([position])[0].topic.startswith(OUTSIDE_FACTS))
+        return bool(
+            position
+            and self.reckoning.events_at([position])[0].topic.startswith(DISPUTABLE_EXTERNAL_TOPICS)
+        )
 
 
 class PointsRemedy(DisputeRemedy):
     """The decision sets points. A reprimand that it fully refunds is referred to its sender."""
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the body that forwarded a reprimand whose whole cost the ruling gives back."""
-        papers = returned_papers(after, self.state, ruling.effects)
-        return next((r.whose for r in self.read.chosen([p.forwarded for p in papers])), None)
+        papers = refunded_reprimands(after, self.state, ruling.effects)
+        return next(
+            (r.whose for r in self.reckoning.events_at([p.forwarded for p in papers])), None
+        )
 
     def request(self, ruling: Ruling) -> str:
         """Return a request to reconsider the refunded reprimands."""
@@ -345,39 +376,42 @@ class PointsRemedy(DisputeRemedy):
         """Return the reprimands that the decision left without cost, even if since withdrawn."""
         units = {effect.unit for effect in ruling.effects}
         events = (
-            event for unit in units for event in self.read.state(Scorecard, self.season, unit).past
+            event
+            for unit in units
+            for event in self.reckoning.state(Scorecard, self.season, unit).past
         )
         positions = {
             event.position
             for event in events
             if vars(event.facts).get("dispute") == self.state.stream
         }
-        papers = reprimands_in(self.read, self.season, units) if positions else ()
+        papers = reprimands_in(self.reckoning, self.season, units) if positions else ()
         return [paper.document for paper in papers if paper.ended in positions]
 
-    def awaited(self) -> OwedTold | None:
+    def awaited_body(self) -> OwedTold | None:
         """Return the body that forwarded a refunded reprimand, while that is in force."""
         if not self.state.awaits or self._is_fact_void:
             return None
-        papers = returned_papers(self.read, self.state, self.decision.facts.effects)
-        batches = self.read.chosen([paper.forwarded for paper in papers])
+        papers = refunded_reprimands(self.reckoning, self.state, self.decision.facts.effects)
+        batches = self.reckoning.events_at([paper.forwarded for paper in papers])
         return next((body_of(r) for r in batches if r.whose == self.state.awaits), None)
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield a debt for each of the body's reprimands whose whole cost was given back."""
-        for paper in returned_papers(self.read, self.state, self.decision.facts.effects):
-            if self.read.chosen([paper.forwarded])[0].whose == body.code:
+        for paper in refunded_reprimands(self.reckoning, self.state, self.decision.facts.effects):
+            if self.reckoning.events_at([paper.forwarded])[0].whose == body.code:
                 arguments = {"season": paper.season, "batch": paper.batch, "code": paper.code}
                 arguments["units"] = paper.unit
                 yield debt(
                     says="Hội đồng đã trả lại hết điểm trừ theo văn bản phê bình, nhắc nhở",
-                    step=f"thu hồi «{paper.document.printed}» đối với đơn vị này, {_KEEP}",
-                    ways=(OwedAct("reprimand.withdraw", arguments), self.answer),
+                    step=f"thu hồi «{paper.document.printed}» đối với đơn vị này, "
+                    f"{_OR_REPLY_THAT_IT_STAYS}",
+                    ways=(OwedAct("reprimand.withdraw", arguments), self.reply_act),
                     fact=paper.forwarded,
                 )  # fmt: skip
 
 
-class AnsweredRemedy(DisputeRemedy, ABC):
+class ReplyingRemedy(DisputeRemedy, ABC):
     """A remedy that another body may have to carry out, and then confirm to the council.
 
     `undone` names, in Vietnamese, what the decision does not change by itself.
@@ -385,8 +419,8 @@ class AnsweredRemedy(DisputeRemedy, ABC):
 
     undone: ClassVar[str] = "kết quả xét"
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
-        """Return the head, unless the decision sets points itself."""
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return the head, or else the standing body; None if the ruling sets points."""
         del after
         return None if ruling.effects else self.head.code or self.clerk.code
 
@@ -395,7 +429,7 @@ class AnsweredRemedy(DisputeRemedy, ABC):
         yield debt(
             says=f"Hội đồng đã quyết định về {self.matter.subject}, {self.undone} chưa tự đổi theo",
             step="thực hiện xong mới trả lời Hội đồng",
-            ways=(self.answer, *self.ways(body)),
+            ways=(self.reply_act, *self.ways(body)),
         )
 
     @abstractmethod
@@ -403,7 +437,7 @@ class AnsweredRemedy(DisputeRemedy, ABC):
         """Yield the commands that may have to be run before `body` answers."""
 
 
-class CriterionRemedy(AnsweredRemedy):
+class CriterionRemedy(ReplyingRemedy):
     """The council interprets a criterion in free text, and the head rescores accordingly."""
 
     undone = "điểm"
@@ -417,52 +451,57 @@ class CriterionRemedy(AnsweredRemedy):
         )
 
     def ways(self, body: OwedTold) -> Iterator[OwedAct]:
-        """Yield the commands to reissue the criteria, and to change the unit's points."""
+        """Yield the head's commands to reissue the criteria and to adjust the points.
+
+        Once the head can no longer change the card, the council's command sets the points instead.
+        """
         if body == self.head:
             yield OwedAct("criteria.issue", {"cluster": self.cluster or ""})
         line = {"unit": self.unit, "criterion": self.matter.criterion or ""}
-        if self.read.state(Scorecard, self.season, self.unit).stage not in OPEN_FOR_HEAD:
-            council = self.leaders.owes(Role.COUNCIL, None)
+        if self.reckoning.state(Scorecard, self.season, self.unit).stage not in OPEN_FOR_HEAD:
+            council = self.leaders.role_holder(Role.COUNCIL, None)
             yield OwedAct("scorecard.determine", {"unit": self.unit}, council)
         elif body == self.head:
             yield OwedAct("scorecard.adjust", line)
 
 
-class UnnamedRemedy(AnsweredRemedy):
+class UnspecifiedFactRemedy(ReplyingRemedy):
     """A matter of eligibility that names no fact is left to the standing body."""
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the standing body, unless the decision sets points itself."""
         del after
         return None if ruling.effects else self.clerk.code
 
-    def awaited(self) -> OwedTold | None:
+    def awaited_body(self) -> OwedTold | None:
         """Return the standing body, if it is still the one that was asked."""
-        body = super().awaited()
+        body = super().awaited_body()
         return body if body in {self.head, self.clerk} else None
 
     def ways(self, body: OwedTold) -> Iterator[OwedAct]:
         """Yield the council's acts: to withdraw a finding, or to make one against a rival."""
         del body
-        council, unit = self.leaders.owes(Role.COUNCIL, None), {"unit": self.unit}
+        council, unit = self.leaders.role_holder(Role.COUNCIL, None), {"unit": self.unit}
         if self.unit != self.matter.raised_by:
             yield OwedAct("conduct.find-shortcoming", unit, council)
             return
-        for code, finding in self.read.state(Conduct, self.season, self.unit).shortcomings.items():
+        for code, finding in self.reckoning.state(
+            Conduct, self.season, self.unit
+        ).shortcomings.items():
             if finding.counts:
                 yield OwedAct("conduct.withdraw-shortcoming", unit | {"shortcoming": code}, council)
 
 
-class TieRemedy(AnsweredRemedy):
+class TieRemedy(ReplyingRemedy):
     """The decision orders the tied units. A ranking without a tie is left to the head."""
 
     @cached_property
     def result(self) -> ClusterResult | None:
         """The result of the cluster."""
-        return result_around(self.read, self.season, self.unit, self.leaders.rules)
+        return result_of_units_cluster(self.reckoning, self.season, self.unit, self.leaders.rules)
 
     @property
-    def tied(self) -> tuple[str, ...]:
+    def tied_units(self) -> tuple[str, ...]:
         """The units to order."""
         return tied_units(self.result, self.matter)
 
@@ -484,23 +523,26 @@ class TieRemedy(AnsweredRemedy):
 
         return [Act(Guidance, Guidance.stream_id(self.season), decide_ties)] if orders else []
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
-        """Return nobody if there is a tie: to order it is the council's own task."""
-        return None if ruling.order or self.open_levels else super().referee(ruling, after)
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return None if the ruling orders units or a tie is open; else the usual body."""
+        return None if ruling.order or self.open_levels else super().follow_up_body(ruling, after)
 
     def ways(self, body: OwedTold) -> Iterator[OwedAct]:
-        """Yield a nomination."""
+        """Yield the command to nominate the unit, if `body` is the head."""
         if body == self.head:
             yield OwedAct("award.nominate", {"unit": self.unit})
 
-    def upheld(self) -> Upheld | None:
+    def upheld_scenario(self) -> UpheldScenario | None:
         """Suppose that the unit comes first."""
-        if not self.tied:
+        if not self.tied_units:
             return None
-        unit, label = self.unit if self.unit in self.tied else self.tied[0], "nếu được xếp trước"
+        unit = self.unit if self.unit in self.tied_units else self.tied_units[0]
+        label = "nếu được xếp trước"
         if self.open_levels:
-            return Upheld(label, winner=unit)
-        return Upheld(label, self.parts(Ruling(order=(*dict.fromkeys((unit, *self.tied)),))))
+            return UpheldScenario(label, winner=unit)
+        return UpheldScenario(
+            label, self.parts(Ruling(order=(*dict.fromkeys((unit, *self.tied_units)),)))
+        )
 
 
 _REVISED_BY = {
@@ -518,14 +560,14 @@ _REVISED_BY = {
 
 @dataclass(frozen=True, kw_only=True)
 class ReferralRemedy(DisputeRemedy):
-    """A rating, reprimand, discipline or inspection is referred to its body, which may keep it."""
+    """A disputed rating, reprimand, discipline or inspection goes to its body to reconsider."""
 
     fact: AnyRecorded
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the body that is responsible for the disputed record."""
         del ruling, after
-        return self.fact.by.body if self._is_clerks else self.fact.whose
+        return self.fact.by.body if self._is_clerks_record else self.fact.whose
 
     def request(self, ruling: Ruling) -> str:
         """Return a request to reconsider the disputed record."""
@@ -537,47 +579,59 @@ class ReferralRemedy(DisputeRemedy):
         del ruling
         return [paper.document for paper in self._papers]
 
-    def awaited(self) -> OwedTold | None:
+    def awaited_body(self) -> OwedTold | None:
         """Return the body that was asked, until it replies or changes the record."""
-        is_open = is_referred(self.read, self.state, self.fact)
+        is_open = is_referral_open(self.reckoning, self.state, self.fact)
         return replace(body_of(self.fact), code=self.state.awaits) if is_open else None
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the task of revising the record, or else replying that it stays."""
-        debtor = self.clerk if self._is_clerks else body
+        debtor = self.clerk if self._is_clerks_record else body
         yield debt(
-            says=f"Hội đồng đề nghị xem xét lại {self._fact_name}", step=f"xem xét lại, {_KEEP}",
-            ways=(self._revision_act(), replace(self.answer, by=None if debtor == body else body)),
+            says=f"Hội đồng đề nghị xem xét lại {self._fact_name}",
+            step=f"xem xét lại, {_OR_REPLY_THAT_IT_STAYS}",
+            ways=(
+                self._revision_act(), replace(self.reply_act, by=None if debtor == body else body)
+            ),
             fact=self.fact.position, debtor=debtor,
         )  # fmt: skip
 
-    def upheld(self) -> Upheld | None:
+    def upheld_scenario(self) -> UpheldScenario | None:
         """Return the changes to simulate if the disputed record were withdrawn or revised.
 
         A unit's own party rating becomes the highest; a rival's drops by one level.
         """
-        fact, facts = self.fact, vars(self.fact.facts)
         if self._is_on_reprimand:
-            papers = reprimands_in(self.read, self.season, {self.unit})
-            costs = [cost for p in papers if p.forwarded == fact.position for cost in p.lines]
-            lines = {cost.criterion for cost in costs}
-            refund = {
-                line: sum((cost.lost for cost in costs if cost.criterion == line), Decimal(0))
-                for line in lines
-            }
-            return Upheld("nếu được thu hồi và trả lại điểm", returned=refund)
-        if not PartyRating.owns(fact.stream):
-            past = self.read.state(Conduct, self.season, self.unit).past
-            case = [r for r in past if vars(r.facts).get("code") == facts["code"]]
-            return Upheld("nếu được bỏ", without=case)
-        name = next(name for name in RATED if name in facts)
-        levels = [*PARTY_LEVELS]
-        level, label = levels[0], "nếu được xếp loại cao nhất"
-        if self.unit != self.matter.raised_by:
-            # The next lower level; the slice keeps the lowest level as it is.
-            level, label = levels[: levels.index(facts[name]) + 2][-1], "nếu bị hạ một mức xếp loại"
-        rating = fact.facts.model_copy(update={name: level})
-        return Upheld(label, [Act(PartyRating, fact.stream, lambda _: rating)], without=[fact])
+            return self._reprimand_refunded_scenario()
+        if PartyRating.owns(self.fact.stream):
+            return self._rating_revised_scenario()
+        # A conduct case, such as a discipline or an inspection: drop all events with its code.
+        past = self.reckoning.state(Conduct, self.season, self.unit).past
+        case = [r for r in past if vars(r.facts).get("code") == vars(self.fact.facts)["code"]]
+        return UpheldScenario("nếu được bỏ", omitted_events=case)
+
+    def _reprimand_refunded_scenario(self) -> UpheldScenario:
+        papers = reprimands_in(self.reckoning, self.season, {self.unit})
+        costs = [cost for p in papers if p.forwarded == self.fact.position for cost in p.lines]
+        refunds = {
+            criterion: sum((cost.lost for cost in costs if cost.criterion == criterion), Decimal(0))
+            for criterion in {cost.criterion for cost in costs}
+        }
+        return UpheldScenario("nếu được thu hồi và trả lại điểm", refunds=refunds)
+
+    def _rating_revised_scenario(self) -> UpheldScenario:
+        fact, fields = self.fact, vars(self.fact.facts)
+        level_field = next(name for name in RATING_LEVEL_FIELDS if name in fields)
+        levels = [*PARTY_LEVELS]  # the highest first
+        if self.unit == self.matter.raised_by:
+            level, label = levels[0], "nếu được xếp loại cao nhất"
+        else:
+            next_lower = min(levels.index(fields[level_field]) + 1, len(levels) - 1)
+            level, label = levels[next_lower], "nếu bị hạ một mức xếp loại"
+        rating = fact.facts.model_copy(update={level_field: level})
+        return UpheldScenario(
+            label, [Act(PartyRating, fact.stream, lambda _: rating)], omitted_events=[fact]
+        )
 
     @property
     def _papers(self) -> list[Any]:
@@ -592,24 +646,25 @@ class ReferralRemedy(DisputeRemedy):
         )
 
     @property
-    def _is_clerks(self) -> bool:
+    def _is_clerks_record(self) -> bool:
         """Whether only the standing body can change the record, whoever signed its source."""
         return Conduct.owns(self.fact.stream) and self.fact.author.role is Role.STANDING_BODY
 
     def _revision_act(self) -> OwedAct:
         """Return the command, with its arguments, that revises the disputed record."""
-        fact, facts = self.fact, vars(self.fact.facts)
-        act, name = _REVISED_BY[fact.topic.rpartition(".")[0]]
+        fact, fields = self.fact, vars(self.fact.facts)
+        command, id_argument = _REVISED_BY[fact.topic.rpartition(".")[0]]
         stream_code = fact.stream.split("/")[-1]
-        if code := facts.get("code"):
-            stead = {"on_behalf_of": fact.on_behalf_of or ""} if self._is_clerks else {}
-            return OwedAct(act, {"unit": stream_code, name: code} | stead)
-        if rater := facts.get("rated_by"):
-            body = facts.get("rated_by_body") or ""
-            return OwedAct(act, {name: stream_code, "rated_by": rater, "rated_by_body": body})
+        if case_code := fields.get("code"):  # a conduct case, in the unit's stream
+            on_behalf = {"on_behalf_of": fact.on_behalf_of or ""} if self._is_clerks_record else {}
+            return OwedAct(command, {"unit": stream_code, id_argument: case_code} | on_behalf)
+        if rater := fields.get("rated_by"):  # a party rating
+            rated_by = {"rated_by": rater, "rated_by_body": fields.get("rated_by_body") or ""}
+            return OwedAct(command, {id_argument: stream_code} | rated_by)
+        # A batch of reprimands. The document is preselected only if just one names the unit.
         codes = [paper.code for paper in self._papers]
-        arguments = {name: stream_code} | ({"units": self.unit} if codes else {})
-        return OwedAct(act, arguments | ({"code": codes[0]} if len(codes) == 1 else {}))
+        arguments = {id_argument: stream_code} | ({"units": self.unit} if codes else {})
+        return OwedAct(command, arguments | ({"code": codes[0]} if len(codes) == 1 else {}))
 
 
 class ShortcomingRemedy(ReferralRemedy):
@@ -619,22 +674,22 @@ class ShortcomingRemedy(ReferralRemedy):
     """
 
     def parts(self, ruling: Ruling) -> Parts:
-        """Return the withdrawal."""
+        """Return the command that withdraws the finding, if upheld and not withdrawn yet."""
         code, stream = self.fact.facts.code, self.fact.stream
-        finding = self.read.state(Conduct, self.season, self.unit).shortcomings[code]
+        finding = self.reckoning.state(Conduct, self.season, self.unit).shortcomings[code]
         withdraw = partial(
             Conduct.withdraw_shortcoming, code=code, document=ruling.document, reason=ruling.reason
         )
         is_due = ruling.outcome == "ACCEPTED" and not finding.withdrawn
         return [Act(Conduct, stream, withdraw)] if is_due else []
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return nobody if the matter is upheld."""
-        return None if ruling.outcome == "ACCEPTED" else super().referee(ruling, after)
+        return None if ruling.outcome == "ACCEPTED" else super().follow_up_body(ruling, after)
 
-    def upheld(self) -> Upheld:
-        """Suppose the withdrawal."""
-        return Upheld("nếu rút kết luận", self.parts(Ruling()))
+    def upheld_scenario(self) -> UpheldScenario:
+        """Return the scenario in which the finding is withdrawn."""
+        return UpheldScenario("nếu rút kết luận", self.parts(Ruling()))
 
 
 class RivalRemedy(ReferralRemedy):
@@ -643,7 +698,7 @@ class RivalRemedy(ReferralRemedy):
     applies_fact = True
 
     def declares(self, ruling: Ruling) -> Iterator[str]:
-        """Yield that the fact stands."""
+        """Yield a sentence that the cited fact stands, if the matter is upheld."""
         if ruling.outcome == "ACCEPTED":
             yield phrase(
                 "Giữ nguyên {fact} đối với {unit}, làm căn cứ khi xét khen thưởng",
@@ -651,77 +706,85 @@ class RivalRemedy(ReferralRemedy):
                 unit=self.unit,
             )
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return who granted the award; else the standing body, if anything is left to do."""
         del after
         if step := self._contested_step(ruling):
-            return step.whose if self._award.granted(step.facts.level) else self.clerk.code
+            return step.whose if self._award.is_granted(step.facts.level) else self.clerk.code
         return self.clerk.code if ruling.is_in_words else None
 
     def request(self, ruling: Ruling) -> str:
         """Return a request to reconsider the unit's nomination, proposal or grant."""
         if not (step := self._contested_step(ruling)):
             return DisputeRemedy.request(self, ruling)
-        status = self._award.status(level := step.facts.level)
-        return phrase(
-            "xem xét lại việc đã tặng {award} cho {unit}" if status == "GRANTED"
-            else "xem xét lại việc đã suy tôn {award} cho {unit}" if status == "NOMINATED"
-            else "xem xét lại việc đã đề nghị {award} cho {unit}",
-            award=phrase(self.leaders.rules.award_name(level)), unit=self.unit,
-        )  # fmt: skip
+        level, unit = step.facts.level, self.unit
+        status = self._award.status(level)
+        award = phrase(self.leaders.rules.award_name(level))
+        if status == "GRANTED":
+            return phrase("xem xét lại việc đã tặng {award} cho {unit}", award=award, unit=unit)
+        if status == "NOMINATED":
+            return phrase("xem xét lại việc đã suy tôn {award} cho {unit}", award=award, unit=unit)
+        return phrase("xem xét lại việc đã đề nghị {award} cho {unit}", award=award, unit=unit)
 
-    def awaited(self) -> OwedTold | None:
+    def awaited_body(self) -> OwedTold | None:
         """Return the body that was asked, until it replies or the award ends."""
-        if not (self.state.awaits and is_applied(self.state)):
-            return super().awaited()  # an earlier round may have referred the fact
+        if not (self.state.awaits and is_cited_fact_upheld(self.state)):
+            return super().awaited_body()  # an earlier round may have referred the fact
         if not (step := self._contested_step(self.last_ruling)):
             return self.clerk
-        now, level = self.read.state(Award, self.season, self.unit), step.facts.level
-        if not (self._award.granted(level) and now.granted(level)):
-            is_on = now.stages_in_quota(level) and not self._award.granted(level)
-            return self.clerk if is_on else None
+        awards_now, level = self.reckoning.state(Award, self.season, self.unit), step.facts.level
+        if not self._award.is_granted(level):  # it was only nominated or proposed at the decision
+            return self.clerk if awards_now.stages_in_quota(level) else None
+        if not awards_now.is_granted(level):  # the grant has ended since
+            return None
         return replace(grantor_of(self.leaders, step)[0], code=self.state.awaits)
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield the task of cancelling the grant, or else replying to the council."""
-        if not is_applied(self.state):
+        if not is_cited_fact_upheld(self.state):
             yield from super().debts(debt, body)
             return
         step = self._contested_step(self.last_ruling)
         says = f"Hội đồng đề nghị {self.request(self.last_ruling)}"
-        if not (step and self._award.granted(level := step.facts.level)):
-            yield debt(says=says, step="thực hiện xong mới trả lời Hội đồng", ways=(self.answer,))
+        if not (step and self._award.is_granted(level := step.facts.level)):
+            yield debt(
+                says=says, step="thực hiện xong mới trả lời Hội đồng", ways=(self.reply_act,)
+            )
             return
-        debtor, stead = grantor_of(self.leaders, step)
-        cancel = OwedAct("award.cancel", {"unit": self.unit, "level": level} | stead)
+        debtor, on_behalf_arguments = grantor_of(self.leaders, step)
+        cancel = OwedAct("award.cancel", {"unit": self.unit, "level": level} | on_behalf_arguments)
         yield debt(
             says=says, level=level, fact=step.position, debtor=debtor,
-            step=f"hủy quyết định tặng, {_KEEP}",
-            ways=(cancel, replace(self.answer, by=None if debtor == body else body)),
+            step=f"hủy quyết định tặng, {_OR_REPLY_THAT_IT_STAYS}",
+            ways=(cancel, replace(self.reply_act, by=None if debtor == body else body)),
         )  # fmt: skip
 
-    def upheld(self) -> None:
+    def upheld_scenario(self) -> None:
         """Return None: the allocation of awards already takes the cited fact into account."""
 
     @cached_property
     def _award(self) -> Award:
-        return self.award_then(self.unit)
+        return self.award_at_decision(self.unit)
 
     def _contested_step(self, ruling: Ruling) -> AnyRecorded | None:
-        """Return the last step of the highest award that is granted, or else under way."""
+        """Return the latest nomination, proposal or decision event of the award to reconsider.
+
+        That is the unit's highest granted award, or else its highest one under way. Returns None
+        if there is none, or if the ruling sets points or does not uphold the matter.
+        """
         award = self._award
         levels = self.leaders.rules.in_order(filter(award.stages_in_quota, award.levels))
-        level = next(filter(award.granted, levels), next(iter(levels), None))
+        level = next(filter(award.is_granted, levels), next(iter(levels), None))
         is_upheld = ruling.outcome == "ACCEPTED" and not ruling.effects
         return award.verdict_events(level)[-1] if level and is_upheld else None
 
 
-class ChoiceRemedy(AnsweredRemedy):
+class ChoiceRemedy(ReplyingRemedy):
     """A choice between units. A ruling that takes none of them is left to the standing body."""
 
     undone = "sổ"
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
         """Return the standing body if the ruling chooses no unit and is only in words."""
         del after
         return self.clerk.code if ruling.is_in_words else None
@@ -731,7 +794,7 @@ class ChoiceRemedy(AnsweredRemedy):
         del body
         unit = {"unit": self.matter.instead or self.unit}
         if self.matter.level:
-            yield OwedAct("award.propose", unit, self.leaders.owes(Role.COUNCIL, None))
+            yield OwedAct("award.propose", unit, self.leaders.role_holder(Role.COUNCIL, None))
         else:
             yield OwedAct("cluster.assign-leadership", unit | {"cluster": self.cluster or ""})
 
@@ -745,13 +808,15 @@ class NominationRemedy(ChoiceRemedy):
         if not (ruling.outcome == "ACCEPTED" or ruling.chosen or ruling.level):
             return []
         earlier = (matter.instead, *(vars(r.facts).get("chosen") for r in self.state.past))
-        units = {matter.unit, *(earlier if self.was_carried_out else ())} - {
-            _wanted_unit(matter, ruling)
-        }
+        units = {matter.unit, *(earlier if self.was_carried_out else ())}
+        units.discard(_wanted_unit(matter, ruling))
         end = partial(Award.end_nomination, level=level, document=ruling.document, rules=rules)
         return [
             Act(Award, old.stream, end)
-            for old in (self.read.state(Award, self.season, u) for u in sorted(filter(None, units)))
+            for old in (
+                self.reckoning.state(Award, self.season, unit)
+                for unit in sorted(filter(None, units))
+            )
             if old.is_nominated(level) and old.verdict_events(level)[0].on <= self.leaders.on
         ]
 
@@ -761,11 +826,11 @@ class NominationRemedy(ChoiceRemedy):
             award = phrase(self.leaders.rules.award_name(ruling.level))
             yield phrase("Chuyển {unit} sang xét {award}", unit=self.unit, award=award)
 
-    def referee(self, ruling: Ruling, after: Reckoning) -> str | None:
-        """Return the head, if there is somebody to nominate."""
+    def follow_up_body(self, ruling: Ruling, after: Reckoning) -> str | None:
+        """Return the head if a unit is to be nominated; otherwise as for any choice."""
         if self._nominees(ruling):
             return self.head.code or self.clerk.code
-        return super().referee(ruling, after)
+        return super().follow_up_body(ruling, after)
 
     def request(self, ruling: Ruling) -> str:
         """Ask the head to nominate."""
@@ -776,10 +841,10 @@ class NominationRemedy(ChoiceRemedy):
         ]
         return phrase("suy tôn {nominees}", nominees=texts) if texts else super().request(ruling)
 
-    def awaited(self) -> OwedTold | None:
+    def awaited_body(self) -> OwedTold | None:
         """Return the head, until the units are nominated."""
         is_open = not self.state.awaits or self.last_ruling.is_in_words or self._missing_nominations
-        return super().awaited() if is_open else None
+        return super().awaited_body() if is_open else None
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield a task for each requested nomination that has not been made yet."""
@@ -789,17 +854,20 @@ class NominationRemedy(ChoiceRemedy):
             yield debt(
                 unit=unit, level=level, step="ghi việc suy tôn",
                 says=f"Hội đồng đề nghị suy tôn {self.leaders.rules.award_name(level)}",
-                ways=(nominating(self.read, self.season, self.cluster, unit, level), self.answer),
+                ways=(
+                    nomination_act(self.reckoning, self.season, self.cluster, unit, level),
+                    self.reply_act,
+                ),
             )  # fmt: skip
 
     @property
     def _missing_nominations(self) -> list[tuple[str, str]]:
-        return [
-            (unit, level)
-            for unit, level in self._nominees(self.last_ruling)
-            for steps in [self.read.state(Award, self.season, unit).verdict_events(level)]
-            if not any(r.order > self.decision.order for r in steps)
-        ]
+        missing = []
+        for unit, level in self._nominees(self.last_ruling):
+            steps = self.reckoning.state(Award, self.season, unit).verdict_events(level)
+            if not any(step.order > self.decision.order for step in steps):
+                missing.append((unit, level))
+        return missing
 
     def _requested_nominations(self, ruling: Ruling) -> list[tuple[str, str]]:
         """Return the units that a ruling wants nominated, each with its award."""
@@ -811,7 +879,7 @@ class NominationRemedy(ChoiceRemedy):
         ]
 
     def _nominees(self, ruling: Ruling) -> list[tuple[str, str]]:
-        awards = partial(self.read.state, Award, self.season)
+        awards = partial(self.reckoning.state, Award, self.season)
         return [
             (unit, level)
             for unit, level in self._requested_nominations(ruling)
@@ -825,22 +893,20 @@ class LeaderRemedy(ChoiceRemedy):
     def parts(self, ruling: Ruling) -> Parts:
         """Return the command that ends conflicting terms and assigns the chosen unit."""
         # Imported here because «thidua explain» loads this module, and must start quickly.
-        from ledger.questions.organising.coming_season import days_after  # noqa: PLC0415
+        from ledger.questions.organising.coming_season import next_season_days  # noqa: PLC0415
 
-        unit, role, season = (
-            _wanted_unit(self.matter, ruling),
-            self.matter.role,
-            self.matter.for_season,
-        )
+        unit = _wanted_unit(self.matter, ruling)
+        role, season = self.matter.role, self.matter.for_season
         if not (unit and role and season and self.cluster):
             return []
-        coming = self.read.state(Season, season)
-        current = self.read.state(Season, self.season)
-        first, last = days_after(current)
+        coming = self.reckoning.state(Season, season)
+        current = self.reckoning.state(Season, self.season)
+        first, last = next_season_days(current)  # defaults, if the coming season has no dates yet
         first, last = max(coming.starts_on or first, self.leaders.on), coming.ends_on or last
-        cluster_state = self.read.state(Cluster, self.cluster, undated=True)
+        cluster_state = self.reckoning.state(Cluster, self.cluster, undated=True)
         is_assigned = any(
-            term.what == (unit, role, season) for term in cluster_state.leadership.of(unit, first)
+            term.what == (unit, role, season)
+            for term in cluster_state.leadership.running_terms_of(unit, first)
         )
         if is_assigned or unit not in cluster_state.roster(first):
             return []
@@ -860,7 +926,7 @@ class LeaderRemedy(ChoiceRemedy):
                     old.unit, old.role, to_day=eve, season=old.season, reason=ruling.reason,
                     document=paper,
                 )  # fmt: skip
-                cluster = cluster.but(leadership=cluster.leadership.cut(old, eve))
+                cluster = cluster.but(leadership=cluster.leadership.with_end_on(old, eve))
             yield cluster.assign(
                 unit, role, from_day=first, to_day=last, season=season, document=paper
             )
@@ -874,7 +940,7 @@ REMEDIES: Mapping[str, type[DisputeRemedy]] = {
     "SHORTCOMING": ShortcomingRemedy,
     "OUTSIDE_FACT": ReferralRemedy,
     "RIVALS_FACT": RivalRemedy,
-    "ELIGIBILITY": UnnamedRemedy,
+    "ELIGIBILITY": UnspecifiedFactRemedy,
     "NOMINATION": NominationRemedy,
     "LEADERSHIP": LeaderRemedy,
     "CRITERION": CriterionRemedy,
@@ -886,20 +952,28 @@ REMEDIES: Mapping[str, type[DisputeRemedy]] = {
 def remedy_of(
     leaders: Leaders, cluster: str | None, state: Dispute, matter: DisputeMatter
 ) -> DisputeRemedy:
-    """Return the remedy that fits a disagreement.
+    """Return the remedy that fits a disagreement."""
+    fact = outside_fact(state, leaders.reckoning.below)
+    kind = _kind_for_fact(leaders.reckoning, state, matter, fact) if fact else matter.kind
+    return REMEDIES[kind](leaders, cluster, state, matter, fact=fact)
+
+
+def _kind_for_fact(
+    reckoning: Reckoning, state: Dispute, matter: DisputeMatter, fact: AnyRecorded
+) -> str:
+    """Return the key in `REMEDIES` for a matter that cites a rating, finding or document.
 
     A rival that cites a finding against a unit wants it applied, not withdrawn.
     """
-    kind: str = matter.kind
-    if fact := outside_fact(state, leaders.read.below):
-        is_own = type(fact.facts) is ShortcomingFound and matter.unit == matter.raised_by
-        kind = "SHORTCOMING" if is_own else "OUTSIDE_FACT"
-        if state.decision:  # earlier releases referred such a fact, and their decisions still do
-            kind = "RIVALS_FACT" if state.decision.applies_fact else kind
-        elif matter.unit and matter.unit != matter.raised_by:
-            is_against = stands_against(leaders.read, state.code(1), matter.unit, fact)
-            kind = "RIVALS_FACT" if is_against else kind
-    return REMEDIES[kind](leaders, cluster, state, matter, fact=fact)
+    if state.decision:  # earlier releases referred a rival's fact, and their decisions still do
+        if state.decision.applies_fact:
+            return "RIVALS_FACT"
+    elif matter.unit and matter.unit != matter.raised_by:
+        season = state.code(1)
+        if stands_against(reckoning, season, matter.unit, fact):
+            return "RIVALS_FACT"
+    is_own_finding = type(fact.facts) is ShortcomingFound and matter.unit == matter.raised_by
+    return "SHORTCOMING" if is_own_finding else "OUTSIDE_FACT"
 
 
 def body_of(fact: AnyRecorded) -> OwedTold:
@@ -915,14 +989,16 @@ def grantor_of(leaders: Leaders, decision: AnyRecorded) -> tuple[OwedTold, dict[
     """
     if (authority := decision.facts.authority) in {Role.CITY, Role.DISTRICT}:
         return OwedTold(role=authority, role_name=Role(authority).viet, code=decision.whose), {}
-    return leaders.owes(Role.STANDING_BODY, None), {"on_behalf_of": decision.on_behalf_of or ""}
+    return leaders.role_holder(Role.STANDING_BODY, None), {
+        "on_behalf_of": decision.on_behalf_of or ""
+    }
 
 
-def nominating(
+def nomination_act(
     reckoning: Reckoning, season: str, cluster: str | None, unit: str, level: str
 ) -> OwedAct:
     """Return the act that nominates a unit, at the conference of the cluster's last nomination."""
-    members = cluster_result(reckoning, season, cluster).staying if cluster else ()
+    members = cluster_result(reckoning, season, cluster).current_members if cluster else ()
     steps = sorted(
         (r for member in members for r in member.award.verdict_events()), key=lambda r: r.order
     )

@@ -11,8 +11,8 @@ from itertools import chain
 from typing import Literal
 
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
-from ledger.aggregates.meeting.terms import member_called
-from ledger.aggregates.name_register import ERASED
+from ledger.aggregates.meeting.terms import anonymous_member_label
+from ledger.aggregates.name_register import ERASED_NAME_LABEL
 from ledger.aggregates.season import Season
 from ledger.journal.beside.names import names_replaced
 from ledger.journal.journal import Cut
@@ -22,7 +22,7 @@ from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_over_time
 from ledger.questions.organising.officials import official_called
-from ledger.questions.organising.persons import Seer
+from ledger.questions.organising.persons import NameAccess
 
 Presence = Literal["PRESENT", "IN_WRITING", "ABSENT"]
 VIET_PRESENCE: dict[Presence, str] = {
@@ -64,7 +64,7 @@ class RollCall:
     secretary: Attendee | None
     present: int
     quorate: bool
-    quorum_of: tuple[int, int]
+    quorum_of: tuple[int, int]  # the share of members who must attend: numerator, denominator
     minutes: DocumentRef | None
 
     @property
@@ -77,7 +77,7 @@ class RollCall:
 def roll_calls(
     ledger: Ledger,
     season: str,
-    viewer: Seer,
+    viewer: NameAccess,
     cut: Cut | None = None,
     *,
     named_at: int | None = None,
@@ -101,7 +101,7 @@ def roll_call(
     ledger: Ledger,
     season: str,
     meeting: str,
-    viewer: Seer,
+    viewer: NameAccess,
     cut: Cut | None = None,
     *,
     named_at: int | None = None,
@@ -113,8 +113,8 @@ def roll_call(
     raise Unknown(f"chưa ghi phiên họp {meeting} của Hội đồng trong năm thi đua {season}")
 
 
-def last_roll_call(ledger: Ledger, council: str, viewer: Seer) -> RollCall | None:
-    """Return the last session of a council, in whichever season; its members sit in the next."""
+def last_roll_call(ledger: Ledger, council: str, viewer: NameAccess) -> RollCall | None:
+    """Return a council's latest session in any season; None if it has held none."""
     seasons = ledger.states_of(Season, ledger.journal.streams(Season.stream_prefix()))
     council_seasons = [season for season in seasons if season.council == council]
     sessions = chain.from_iterable(
@@ -124,11 +124,12 @@ def last_roll_call(ledger: Ledger, council: str, viewer: Seer) -> RollCall | Non
 
 
 def member_names(
-    ledger: Ledger, season: str, viewer: Seer, cut: Cut | None = None, vote: int | None = None
+    ledger: Ledger, season: str, viewer: NameAccess, cut: Cut | None = None, vote: int | None = None
 ) -> dict[str, str]:
     """Return the names of the persons who sat in a season's sessions, if they may be seen.
 
-    They are today's, or those under which the event at `vote` was first recorded.
+    They are as of `cut`. Given the position of a `vote`, they are those under which it was first
+    recorded, each followed by its later correction, if any.
     """
     position = ledger.journal.at(vote).stands_at if vote else None
     seats = (
@@ -143,7 +144,7 @@ def _roll_call(
     ledger: Ledger,
     recorded: AnyRecorded,
     session: MeetingHeld,
-    viewer: Seer,
+    viewer: NameAccess,
     named_at: int | None,
     cut: Cut | None,
 ) -> RollCall:
@@ -152,6 +153,7 @@ def _roll_call(
     bodies = names_over_time(ledger, None, None)
     codes = [*session.members, session.chair, *filter(None, [session.secretary])]
     stored_names = ledger.names(council, codes) if viewer.sees(council) else {}
+    # The names as they were at the cut and at the vote, where they have been corrected since.
     with ledger.glancing() as connection:
         names_at_cut = (
             names_replaced(connection, council, cut.position) if stored_names and cut else {}
@@ -176,8 +178,8 @@ def _roll_call(
             return Attendee(code=code, name=name, title=title, attendance=attendance, is_named=True)
         if code in bodies:
             return Attendee(code=code, name=bodies.on(code, session.held_on), attendance=attendance)
-        name = member_called(code) or official_called(ledger, code, "") or code
-        name += f" (tên {ERASED})" if person else ""
+        name = anonymous_member_label(code) or official_called(ledger, code, "") or code
+        name += f" (tên {ERASED_NAME_LABEL})" if person else ""
         return Attendee(code=code, name=name, attendance=attendance, is_erased=person is not None)
 
     def seat_with_unit(code: str) -> Attendee:

@@ -5,12 +5,16 @@ carry it out. The view shows how ranks and awards change («shifts»), which awa
 other units («handovers»), and what other organisations («bodies») are asked to do.
 
 The messages contain the codes of units and organisations; the caller replaces them by names.
+
+The cluster is compared without and with the ruling's events (`SupposedCluster`). A «remedy» gives
+the commands that carry out a ruling. A `Reckoning` is a read-only view at one point in time.
 """
 
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import date
+from decimal import Decimal
 from typing import Any
 
 from ledger.aggregates.award import NominationEnded
@@ -26,7 +30,7 @@ from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import ClusterResult, histories_of
+from ledger.projections.cluster_result import ClusterResult, cluster_histories
 from ledger.projections.history import units_of
 from ledger.questions.awarding.award_state import state_pairs
 from ledger.questions.awarding.effect_table import effect_table
@@ -98,28 +102,26 @@ def remedy_in(
     return remedy_of(leaders, cluster.result.cluster or None, state, matter)
 
 
-def decided_words(reckoning: Reckoning, state: Dispute) -> str | None:
+def describe_outcome(reckoning: Reckoning, state: Dispute) -> str | None:
     """Return the outcome of a disagreement in words for readers; None if it is not decided."""
     if not (state.decision and state.matter):
         return None
     leaders = Leaders(
         reckoning, reckoning.state(Season, state.code(1)), max(r.on for r in state.past)
     )
-    cluster = leaders.of(state.matter.raised_by, state.past[0].on)
+    cluster = leaders.cluster_of(state.matter.raised_by, state.past[0].on)
     return remedy_of(leaders, cluster, state, state.matter).outcome_says()
 
 
-def supposed_parts(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyRecorded]:
+def simulate_commands(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyRecorded]:
     """Simulate the commands `parts` and return their events, skipping any that is refused."""
     events: list[tuple[str, Any]] = []
     for part in parts:
         with suppress(LedgerError):
             [history] = reckoning.histories([part.stream], undated=True).values()
             new_events = part.decision(part.kind.folded(part.stream, history))
-            events += (
-                (part.stream, facts)
-                for facts in (new_events if isinstance(new_events, list) else [new_events])
-            )
+            payloads = new_events if isinstance(new_events, list) else [new_events]
+            events += ((part.stream, facts) for facts in payloads)
     return [
         hypothetical_event(*event, position)
         for position, event in enumerate(events, reckoning.cut.position + 1)
@@ -129,8 +131,9 @@ def supposed_parts(reckoning: Reckoning, parts: Iterable[Act[Any]]) -> list[AnyR
 def ruling_of(
     ledger: Ledger, reckoning: Reckoning, state: Dispute, cluster: SupposedCluster
 ) -> RulingView | None:
-    """Return the effects of the decision, or else of the carried motion, or else of upholding.
+    """Return the effects of the council's decision, or a forecast if there is none yet.
 
+    The forecast is for the motion that won the council's vote, or else for accepting the claim.
     Returns None if the disagreement ended without a decision, if the motion changes nothing
     (STANDS), or if it is only about points and no motion with points was carried.
     """
@@ -139,22 +142,30 @@ def ruling_of(
     remedy = remedy_in(reckoning, state, matter, cluster, reckoning.valid_on or ledger.today())
     if state.decision:
         return _recorded_ruling(ledger, remedy, cluster)
-    motion = state.ballot.motion if state.ballot and state.ballot.ballot.carried else None
+    motion = state.ballot.motion if state.ballot and state.ballot.ballot.has_passed else None
     if motion and motion.points is not None:
-        unit, criterion, points = remedy.unit, matter.criterion or "", motion.points
-        now = cluster.figure(unit, criterion)
-        effects = [Effect(unit=unit, criterion=criterion, before=now, after=points)]
-        voted_ruling = Ruling(remedy.outcome_by_points(effects), effects)
-        members = {**cluster.result.units, unit: cluster.member(unit, {(unit, criterion): points})}
-        return _view(
-            remedy, voted_ruling, (), None, (cluster, replace(cluster.result, units=members))
-        )
+        return _forecast_voted_points(remedy, cluster, motion.points)
     ruling = Ruling((motion and motion.outcome) or "ACCEPTED")
-    if ruling.outcome == "STANDS" or (matter.kind == "SCORE" and not remedy.fact):
+    is_only_about_points = matter.kind == "SCORE" and not remedy.fact
+    if ruling.outcome == "STANDS" or is_only_about_points:
         return None
-    parts = supposed_parts(reckoning, remedy.parts(ruling))
+    parts = simulate_commands(reckoning, remedy.parts(ruling))
     after = SupposedCluster(reckoning, remedy.season, remedy.unit, parts) if parts else cluster
-    return _view(remedy, ruling, parts, remedy.referee(ruling, reckoning), (cluster, after.result))
+    body = remedy.follow_up_body(ruling, reckoning)
+    return _view(remedy, ruling, parts=parts, body=body, before=cluster, after=after.result)
+
+
+def _forecast_voted_points(
+    remedy: DisputeRemedy, cluster: SupposedCluster, points: Decimal
+) -> RulingView:
+    """Return the effects of setting the disputed criterion to the points that were voted for."""
+    unit, criterion = remedy.unit, remedy.matter.criterion or ""
+    current_points = cluster.figure(unit, criterion)
+    effects = [Effect(unit=unit, criterion=criterion, before=current_points, after=points)]
+    ruling = Ruling(remedy.outcome_by_points(effects), effects)
+    members = {**cluster.result.units, unit: cluster.member(unit, {(unit, criterion): points})}
+    after = replace(cluster.result, units=members)
+    return _view(remedy, ruling, parts=(), body=None, before=cluster, after=after)
 
 
 def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingView | None:
@@ -169,12 +180,13 @@ def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingVi
 
 def _recorded_ruling(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
     """Return the effects of a decision, by comparing the cluster with and without its events."""
-    reckoning, decision, result = remedy.read, remedy.decision, cluster.result
+    reckoning, decision, result = remedy.reckoning, remedy.decision, cluster.result
     histories = {
-        **histories_of(reckoning, remedy.season, result.cluster, result.members),
+        **cluster_histories(reckoning, remedy.season, result.cluster, result.members),
         **reckoning.histories([Cluster.stream_id(result.cluster)]),
     }
     events = (event for history in histories.values() for event in standing(history))
+    # If the decision was corrected, its events may name a replaced version as their cause.
     versions = {decision.position, *(decision.corrects.replaced if decision.corrects else ())}
     parts = [
         event
@@ -189,19 +201,20 @@ def _recorded_ruling(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedClu
         at_decision = ledger.reckoning(Cut(parts[-1].position, reckoning.valid_on))
         before = SupposedCluster(at_decision, remedy.season, remedy.unit, without=parts)
         after = SupposedCluster(at_decision, remedy.season, remedy.unit)
-    sides = before, after.result
-    return _view(remedy, remedy.last_ruling, parts, decision.facts.referred_to, sides)
+    ruling, body = remedy.last_ruling, decision.facts.referred_to
+    return _view(remedy, ruling, parts=parts, body=body, before=before, after=after.result)
 
 
 def _view(
     remedy: DisputeRemedy,
     ruling: Ruling,
+    *,
     parts: Sequence[AnyRecorded],
     body: str | None,
-    sides: tuple[SupposedCluster, ClusterResult],
+    before: SupposedCluster,
+    after: ClusterResult,
 ) -> RulingView:
-    """Return the view; `sides` are the cluster without the ruling, and its result with it."""
-    before, after = sides
+    """Compare the cluster `before` and `after` a ruling; `body` is asked to follow it up."""
     unit_shifts = shifts(before.result.placing, after.placing)
     rules = before.rules
     effect_lines = effect_table(
@@ -214,7 +227,7 @@ def _view(
         if type(part.facts) is NominationEnded
     ]
     awards = {
-        unit: remedy.award_then(unit)
+        unit: remedy.award_at_decision(unit)
         for unit in before.result.units
         if award_handovers or ended_nominations
     }
@@ -248,7 +261,7 @@ def _operative_sentence(remedy: DisputeRemedy, part: Event, units: Sequence[str]
                 unit=units[0], paper=paper,
             )  # fmt: skip
         case NominationEnded(level=level):
-            award = phrase(part.said.award(level))
+            award = phrase(part.display_names.award(level))
             return phrase("Thôi suy tôn {award} đối với {unit}", award=award, unit=units[0])
         case LeadershipEnded(unit=unit, role=role, to_day=day):
             lead = phrase(VIET_LEADS[role])

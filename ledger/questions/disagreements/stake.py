@@ -9,6 +9,10 @@ Other disagreements in the cluster are pending too, so there are two scenarios
 («suppositions»): all end at their best for the disputed unit, or all at their worst. One
 that the council has voted on counts at that figure in both. If the unit wins in one
 scenario and loses in the other, its award counts as at stake.
+
+For example, a unit has 6 points and claims 9, and overtakes a rival from 7.51 on. Its bands are
+then 6 to 7.49, exactly 7.50 (a tie), and 7.51 to 9. `SupposedCluster` computes the «placing» (the
+ranks, grades and awards of the competing units) for such trial points.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -21,15 +25,14 @@ from typing import Literal
 from ledger.aggregates.dispute import Dispute, PositionStated
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
-from ledger.kernel.values import Points, Value, viet
-from ledger.projections.eligibility import case as case_of
-from ledger.questions.disagreements.remedies import DisputeRemedy, Upheld
-from ledger.questions.disagreements.rulings import remedy_in, supposed_parts
+from ledger.kernel.values import CENT, Points, Value, viet
+from ledger.projections.eligibility import build_unit_case as case_of
+from ledger.questions.disagreements.remedies import DisputeRemedy, UpheldScenario
+from ledger.questions.disagreements.rulings import remedy_in, simulate_commands
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.shifts import shifts
 from ledger.rulebook.placing import Placing
 
-CENT = Decimal("0.01")
 Case = Literal["BEST", "WORST"]
 
 
@@ -45,7 +48,7 @@ class Holding:
     unlimited: bool = False
     """Whether it is an award without a number of places, for which no units compete."""
 
-    def has(self, unit: str) -> tuple[bool, bool]:
+    def win_and_tie_flags(self, unit: str) -> tuple[bool, bool]:
         """Return whether a unit gets it, and whether it is in the tie."""
         return unit in self.units, unit in self.tied
 
@@ -62,7 +65,7 @@ class StakeBand:
     highest: Points | None = None
     holdings: tuple[Holding, ...]
     says: str = ""
-    """Who gets what, as far as that differs anywhere."""
+    """Who gets what, in words; only the awards and units that differ between bands."""
 
 
 Bands = Mapping[StakeBand, Placing]
@@ -109,20 +112,30 @@ class DisputeStake(Value):
     """Whether the regulation asks for a party rating, and the disputed unit has none yet."""
 
     @property
-    def distinct(self) -> tuple[StakeSupposition, ...]:
+    def distinct_suppositions(self) -> tuple[StakeSupposition, ...]:
         """Return the suppositions; only one, if the other claims make no difference."""
-        best, *worst = self.suppositions or [None]
-        if best and worst and worst[0] and _band_texts(best) == _band_texts(worst[0]):
+        if len(self.suppositions) < len(_CASES):
+            return self.suppositions
+        best, worst = self.suppositions[:2]
+        if _band_texts(best) == _band_texts(worst):
             has_figures = any(claim.best != claim.worst for claim in self.claims)
             return (replace(best, says="Dù các ý kiến có nêu điểm ra sao" if has_figures else ""),)
         return self.suppositions
 
 
-def figures_spoken_of(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Decimal, str]]:
+def proposed_figures(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Decimal, str]]:
     """Yield each score named in a disagreement, with a label; `standing` is the current score."""
     motion = dispute.ballot.motion if dispute.ballot else None
-    statements = (r for r in dispute.past if dispute.arose and r.order > dispute.arose.order)
-    proposals = {r.facts.stated_by: r.facts.points for r in statements if _proposes(r)}
+    statements = (
+        event
+        for event in dispute.past
+        if dispute.opening_event and event.order > dispute.opening_event.order
+    )
+    proposals = {
+        statement.facts.stated_by: statement.facts.points
+        for statement in statements
+        if _proposes(statement)
+    }
     figures = (
         (standing, "mức đang có giá trị"),
         (dispute.figure, "mức khi nêu ý kiến"),
@@ -136,7 +149,10 @@ def figures_spoken_of(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Dec
 def pending_claims(
     reckoning: Reckoning, dispute: Dispute, cluster: SupposedCluster
 ) -> tuple[PendingClaim, ...]:
-    """Return the cluster's other open disagreements, with their best and worst ends for a unit."""
+    """Return the cluster's other open disagreements that can affect points or ranks.
+
+    Each has its best and worst outcome for the unit that `dispute` is about.
+    """
     this_matter = dispute.matter
     claims = []
     for code, other in reckoning.states(Dispute, dispute.code(1)).items():
@@ -148,27 +164,29 @@ def pending_claims(
             continue
         unit, criterion = matter.unit or "", matter.criterion or ""
         figure = cluster.figure(unit, criterion)
-        valid: list[Decimal] = []
         voted_points = _voted_for(other, figure)
+        ends: list[Decimal] = []
         if figure is not None:
-            named_points = {points for points, _ in figures_spoken_of(other, figure)}
-            ends = (
-                {voted_points}
-                if voted_points is not None
-                else named_points
-                if len(named_points) > 1
-                else set()
-            )
-            valid = _allowed_points(cluster, unit, criterion, ends)
+            candidates = _possible_ends(other, figure, voted_points)
+            ends = _allowed_points(cluster, unit, criterion, candidates)
+        # More points are good for the disputed unit if they are its own, and bad if a rival's.
         best, worst = (max, min) if unit == this_matter.unit else (min, max)
         claims.append(
             PendingClaim(
                 dispute=code, raised_by=matter.raised_by, unit=matter.unit,
                 criterion=matter.criterion, figure=figure, voted=voted_points is not None,
-                best=best(valid, default=None), worst=worst(valid, default=None),
+                best=best(ends, default=None), worst=worst(ends, default=None),
             )
         )  # fmt: skip
     return tuple(claims)
+
+
+def _possible_ends(dispute: Dispute, figure: Decimal, voted_points: Decimal | None) -> set[Decimal]:
+    """Return the voted points, else all named ones; none if only `figure` was named."""
+    named_points = {points for points, _ in proposed_figures(dispute, figure)}
+    if voted_points is not None:
+        return {voted_points}
+    return named_points if len(named_points) > 1 else set()
 
 
 def stake_of(
@@ -184,58 +202,68 @@ def stake_of(
     cluster = cluster or SupposedCluster(reckoning, season, unit)
     claims = pending_claims(reckoning, dispute, cluster)
     criterion = matter.criterion or ""
-    cases = {case: _lines(claims, case, unit) for case in _CASES}
+    cases = {case: _points_in_case(claims, case, unit) for case in _CASES}
     remedy = remedy_in(reckoning, dispute, matter, cluster)
     if (standing := cluster.figure(matter.unit, criterion)) is not None:
-        named_points = {points for points, _ in figures_spoken_of(dispute, standing)}
-        if len(named_points) == 1:  # nobody has named another, so any may be decided
-            maximum = cluster.card(unit, criterion).leaf_or_group(criterion).max
-            named_points |= {-maximum, Decimal(0), maximum}
-        figures = _allowed_points(cluster, unit, criterion, [*named_points, trial_points]) or [
-            standing
-        ]
-        for lines in cases.values():
+        figures = _figures_to_try(dispute, cluster, (unit, criterion), standing, trial_points)
+        for lines in cases.values():  # the disputed line varies, whatever other claims say of it
             lines.pop((unit, criterion), None)
-
         bands: Callable[[Lines], Bands] = partial(_bands, cluster, (unit, criterion), figures)
-    elif upheld := remedy.upheld():
+    elif upheld := remedy.upheld_scenario():
         unit = upheld.winner or unit
-        bands = _two_ends(reckoning, remedy, upheld, cluster)
+        bands = _rejected_and_upheld_bands(reckoning, remedy, upheld, cluster)
+    elif matter.level:  # a nomination: its award hangs between the nominee and the unit asked for
+        candidates = tuple(filter(None, (matter.unit, matter.instead)))
+        return DisputeStake(claims=claims, awards=(matter.level,), units=candidates)
     else:
-        candidates = (matter.unit, matter.instead) if matter.level else ()
-        levels = (matter.level,) if matter.level else ()
-        return DisputeStake(claims=claims, awards=levels, units=(*filter(None, candidates),))
+        return DisputeStake(claims=claims, awards=(), units=())
     best = bands(cases["BEST"])
-    by_case = best, best if cases["BEST"] == cases["WORST"] else bands(cases["WORST"])
+    worst = best if cases["BEST"] == cases["WORST"] else bands(cases["WORST"])
     suppositions = [
         StakeSupposition(case=case, says=_describe_case(cluster, cases, case), bands=(*case_bands,))
-        for case, case_bands in zip(_CASES, by_case, strict=True)
+        for case, case_bands in zip(_CASES, (best, worst), strict=True)
     ]
     member = cluster.result.units.get(unit)
     is_unrated = bool(
-        cluster.rules.party_levels and member and not case_of(member.known).facts.party_rating
+        cluster.rules.party_levels and member and not case_of(member.known_facts).facts.party_rating
     )
-    stake = _with_differences(suppositions, {**by_case[0], **by_case[1]}, claims, unit)
+    stake = _with_differences(suppositions, {**best, **worst}, claims, unit)
     return stake.model_copy(update={"unrated": is_unrated})
 
 
-def _two_ends(
-    reckoning: Reckoning, remedy: DisputeRemedy, upheld: Upheld, cluster: SupposedCluster
+def _figures_to_try(
+    dispute: Dispute,
+    cluster: SupposedCluster,
+    line: tuple[str, str],
+    standing: Decimal,
+    trial_points: Decimal | None,
+) -> list[Decimal]:
+    """Return the valid figures that span the disputed line's bands; `standing` is today's."""
+    unit, criterion = line
+    named_points = {points for points, _ in proposed_figures(dispute, standing)}
+    if len(named_points) == 1:  # nobody has named another, so any may be decided
+        maximum = cluster.card(unit, criterion).leaf_or_group(criterion).max
+        named_points |= {-maximum, Decimal(0), maximum}
+    return _allowed_points(cluster, unit, criterion, [*named_points, trial_points]) or [standing]
+
+
+def _rejected_and_upheld_bands(
+    reckoning: Reckoning, remedy: DisputeRemedy, upheld: UpheldScenario, cluster: SupposedCluster
 ) -> Callable[[Lines], Bands]:
     """Return a function that gives two bands, rejected and upheld, for a matter without points."""
     unit = remedy.unit
-    coming = supposed_parts(reckoning, upheld.parts)
-    if_upheld = SupposedCluster(reckoning, remedy.season, unit, coming, upheld.without)
+    coming = simulate_commands(reckoning, upheld.parts)
+    if_upheld = SupposedCluster(reckoning, remedy.season, unit, coming, upheld.omitted_events)
 
     def bands(lines: Lines) -> Bands:
         if winner := upheld.winner:
             losing, winning = (
-                cluster.tie_broken(lines, winner, wins=wins) for wins in (False, True)
+                cluster.placing_after_tie(lines, winner, wins=wins) for wins in (False, True)
             )
         else:
             restored_lines = {
                 (unit, line): (cluster.figure(unit, line) or 0) + points
-                for line, points in upheld.returned.items()
+                for line, points in upheld.refunds.items()
             }
             losing = cluster.placing(lines)
             winning = if_upheld.placing({**lines, **restored_lines})
@@ -259,13 +287,10 @@ def _holdings(cluster: SupposedCluster, placing: Placing) -> tuple[Holding, ...]
         )
         for code, places in placing.awards.items()
     )  # fmt: skip
-    grades = (
-        Holding(award=grade.code, name=f"xếp loại «{grade.name}»", units=(*sorted(units),))
-        for grade in rules.grades
-        for units in [
-            [unit for unit, verdict in placing.grades.items() if verdict.highest == grade.code]
-        ]
-    )
+    grades = []
+    for grade in rules.grades:
+        units = sorted(u for u, verdict in placing.grades.items() if verdict.highest == grade.code)
+        grades.append(Holding(award=grade.code, name=f"xếp loại «{grade.name}»", units=(*units,)))
     return *awards, *grades
 
 
@@ -293,7 +318,9 @@ def _proposes(event: AnyRecorded) -> bool:
 
 def _voted_for(dispute: Dispute, figure: Decimal | None) -> Decimal | None:
     """Return the points that a carried motion gives, or None; `figure` is the current score."""
-    if not (dispute.ballot and dispute.ballot.ballot.carried and (motion := dispute.ballot.motion)):
+    if not (
+        dispute.ballot and dispute.ballot.ballot.has_passed and (motion := dispute.ballot.motion)
+    ):
         return None
     return {"STANDS": figure, "ACCEPTED": dispute.claimed}.get(motion.outcome or "", motion.points)
 
@@ -309,7 +336,9 @@ def _allowed_points(
     return [points for points in clamped_points if not cluster.refusal(unit, criterion, points)]
 
 
-def _lines(claims: Sequence[PendingClaim], case: Case, unit: str) -> dict[tuple[str, str], Decimal]:
+def _points_in_case(
+    claims: Sequence[PendingClaim], case: Case, unit: str
+) -> dict[tuple[str, str], Decimal]:
     """Return the points by (unit, criterion) if `claims` end in the best or worst way for `unit`.
 
     Of several claims on one criterion, the most extreme counts.
@@ -337,7 +366,8 @@ def _describe_case(
     clauses = []
     for unit, (before, after) in totals.items():
         if before is not None and after is not None:
-            verb = "giữ" if before == after else "lên" if after > before else "còn"
+            change_verb = "lên" if after > before else "còn"
+            verb = "giữ" if before == after else change_verb
             clauses.append(f"{unit} {verb} {viet(after)} điểm")
     if units[2:] or len(clauses) < len(units):
         return f"Nếu các ý kiến khác {'có' if case == 'BEST' else 'bất'} lợi nhất cho đơn vị"
@@ -367,12 +397,14 @@ def _bands(
     single = {low for low, high in spans if low == high}
 
     def label(low: Decimal, high: Decimal) -> str:
+        """Name a range: «đúng» exactly, «trên» above, «từ» from, «đến» to, «dưới» below."""
         if low == high:
             return f"đúng {viet(low)}"
         begins = f"trên {viet(low - CENT)}" if low - CENT in single else f"từ {viet(low)}"
         if high == highest:
             return begins if low != lowest else f"{begins} đến {viet(high)}"
-        return f"{f'{begins}, ' if low != lowest else ''}dưới {viet(high + CENT)}"
+        ends = f"dưới {viet(high + CENT)}"
+        return ends if low == lowest else f"{begins}, {ends}"
 
     return {
         StakeBand(
@@ -403,8 +435,10 @@ def _with_differences(
     groups = [case.bands for case in suppositions]
     all_bands = (*chain(*groups),)
     # Unless only one score is possible, also compare across scenarios if that affects `unit`.
-    if all_bands[2:] or all_bands[0].lowest != all_bands[0].highest:
-        groups += [all_bands] * any(code == unit for _, code in at_stake(all_bands))
+    has_many_scores = len(all_bands) > len(_CASES) or all_bands[0].lowest != all_bands[0].highest
+    if has_many_scores and any(code == unit for _, code in at_stake(all_bands)):
+        groups.append(all_bands)
+    later_bands = [band for case in suppositions for band in case.bands[1:]]
     differing = {pair for bands in groups for pair in at_stake(bands)}
     awards = {code for code, _ in differing}
 
@@ -422,7 +456,7 @@ def _with_differences(
                 )
             if contenders := differing_units(holding, holding.tied):
                 parts.append(f"{contenders} bằng điểm ở suất {holding.name}")
-        has_any = any(any(holding.has(unit)) for holding in band.holdings)
+        has_any = any(any(holding.win_and_tie_flags(unit)) for holding in band.holdings)
         lacks = "không có suất" if placings[band].has_places else "không được xét"
         return "; ".join(parts if has_any else [*parts, f"{unit} {lacks} khen thưởng"])
 
@@ -434,16 +468,7 @@ def _with_differences(
         claims=claims,
         awards=tuple(holding.award for holding in all_bands[0].holdings if holding.award in awards),
         units=tuple(sorted({code for _, code in differing}, key=lambda code: (code != unit, code))),
-        tips=tuple(
-            sorted(
-                {
-                    band.lowest
-                    for case in suppositions
-                    for band in case.bands[1:]
-                    if band.lowest is not None
-                }
-            )
-        ),
+        tips=tuple(sorted({band.lowest for band in later_bands if band.lowest is not None})),
     )
 
 

@@ -18,7 +18,7 @@ from ledger.projections.cluster_result import (
     NO_CLUSTER,
     MemberResult,
     result_among,
-    result_around,
+    result_of_units_cluster,
 )
 from ledger.projections.criteria import with_group
 from ledger.projections.rosters import MemberPlace
@@ -28,7 +28,7 @@ from ledger.rulebook.unitemised import inner_first
 
 Lines = Mapping[tuple[str, str], Decimal]
 """Points by unit and criterion."""
-_HAIR = Decimal("1e-12")
+_TIE_NUDGE = Decimal("1e-12")
 """A fraction of the scale, so small that adding it breaks a tie but reorders no other totals."""
 
 
@@ -44,15 +44,20 @@ class SupposedCluster:
         without: Sequence[AnyRecorded] = (),
     ) -> None:
         """Load the cluster, with the events `coming` added and those in `without` left out."""
-        self._read, self._season, self._coming, self._without = reckoning, season, coming, without
-        self.rules = reckoning.regulations.of(
+        self._reckoning, self._season, self._added_events, self._omitted_events = (
+            reckoning,
+            season,
+            coming,
+            without,
+        )
+        self.rules = reckoning.regulations.for_season(
             reckoning.state(Season, season), reckoning.valid_on or date.max
         )
         reckoning = reckoning.supposing(coming, without) if coming or without else reckoning
-        result = result_around(reckoning, season, unit, self.rules) or result_among(
+        result = result_of_units_cluster(reckoning, season, unit, self.rules) or result_among(
             reckoning, season, NO_CLUSTER, [MemberPlace(unit, None)], self.rules
         )
-        self.result = result.as_asked
+        self.result = result.as_requested
         self._members: dict[object, MemberResult] = {}
 
     def figure(self, unit: str | None, criterion: str | None) -> Decimal | None:
@@ -66,7 +71,7 @@ class SupposedCluster:
 
     def card(self, unit: str, criterion: str) -> Scorecard:
         """Return a member's scorecard, on which `criterion` may be a group or the total."""
-        return with_group(self._read, self.result.units[unit].card, criterion)
+        return with_group(self._reckoning, self.result.units[unit].card, criterion)
 
     def refusal(self, unit: str, criterion: str, points: Decimal) -> str | None:
         """Return why a line cannot have some points; None if it can."""
@@ -85,9 +90,11 @@ class SupposedCluster:
         )
         if figures and (unit, figures) not in self._members:
             decision = self._decision(self.result.units[unit].card, figures)
-            position = self._read.cut.position + len(self._coming) + 1
+            position = self._reckoning.cut.position + len(self._added_events) + 1
             event = hypothetical_event(Scorecard.stream_id(self._season, unit), decision, position)
-            reckoning = self._read.supposing([*self._coming, event], self._without)
+            reckoning = self._reckoning.supposing(
+                [*self._added_events, event], self._omitted_events
+            )
             alone = [MemberPlace(unit, None)]
             result = result_among(reckoning, self._season, self.result.cluster, alone, self.rules)
             self._members[unit, figures] = result.units[unit]
@@ -99,7 +106,7 @@ class SupposedCluster:
         A change to a group is added on top of the changes to the criteria within it.
         """
         for figure in figures:
-            card = with_group(self._read, card, figure.criterion)
+            card = with_group(self._reckoning, card, figure.criterion)
         if not card.groups:
             return supposed_decision(card, figures)
         points = card.figures(Layer.COUNCIL)
@@ -110,7 +117,7 @@ class SupposedCluster:
             code, after = figure.criterion, figure.after
             if covers := card.groups.get(code):
                 after += (card.group_figure(code, points) or 0) - (figure.before or 0)
-            points |= card.as_line(code, after, points)
+            points |= card.line_change(code, after, points)
             decided_figures.append(figure.model_copy(update={"after": after, "covers": covers}))
         return supposed_decision(card, decided_figures)
 
@@ -118,7 +125,7 @@ class SupposedCluster:
         """Return the ranks, grades and awards that would follow from the points in `lines`."""
         return self.result.placing_with({u: self.member(u, lines).entrant for u, _ in lines})
 
-    def tie_broken(self, lines: Lines, unit: str, *, wins: bool) -> Placing:
+    def placing_after_tie(self, lines: Lines, unit: str, *, wins: bool) -> Placing:
         """Return the placing if a unit came first or last in its open tie; rivals stay tied."""
         placing = self.placing(lines)
         ahead: set[str] = set()
@@ -134,6 +141,6 @@ class SupposedCluster:
         leads[unit] = 1 if wins else -1
         entrants = {code: self.member(code, lines).entrant for code in placing.ranks}
         for code, entrant in entrants.items():
-            lead = leads.get(code, -2) * _HAIR * (entrant.facts.scale or 1)
+            lead = leads.get(code, -2) * _TIE_NUDGE * (entrant.facts.scale or 1)
             entrants[code] = entrant._replace(ranks_by=(entrant.ranks_by or 0) + lead)
         return self.result.placing_with(entrants)

@@ -16,7 +16,7 @@ from dataclasses import is_dataclass, replace
 from datetime import date
 from typing import NamedTuple
 
-from ledger.aggregates.objection import EntryObjected, Objections, is_objected_with
+from ledger.aggregates.objection import EntryObjected, Objections, is_covered_by_objection
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, Recorded, standing
@@ -24,17 +24,26 @@ from ledger.kernel.values import LAST_POSITION, VIETNAM, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.versions import carried_from
 from ledger.questions.answer import Answer, CutTold, EventTold, Moment, ObjectionView
-from ledger.questions.inspecting.corrected import copies_from
+from ledger.questions.inspecting.corrections import copies_from
 
 CONTESTED = "bị phản đối"
-_CITING = "position", "positions", "_at", "_by", "because_of", "rests_on", "forwarded", "withdrawal"
+_POSITION_FIELD_ENDINGS = (
+    "position",
+    "positions",
+    "_at",
+    "_by",
+    "because_of",
+    "rests_on",
+    "forwarded",
+    "withdrawal",
+)
 """An integer in a query result is an event position if its field's name has such an ending."""
 
 
 class Attribution(NamedTuple):
     """What follows the name of an event's author, in Vietnamese; empty where it does not apply."""
 
-    typed: str
+    entry_note: str
     corrected: str
     void: str
     contested: str
@@ -53,7 +62,9 @@ def attribution(
     objection_list = ", ".join(
         str(objection.position) for objection in objections if event.position in objection.events
     )
-    typed_note, late_note = "Thường trực ghi thay" if is_entered else typed_note, ""
+    if is_entered:
+        typed_note = "Thường trực ghi thay"
+    late_note = ""
     if event.inserted_at:
         late_note = f"ghi muộn ngày {viet_day(event.first_recorded_at.astimezone(VIETNAM).date())}"
     corrected_note = "đã tính lại" if event.revisions else ""
@@ -62,7 +73,7 @@ def attribution(
     ):
         corrected_note = "đã sửa"
     return Attribution(
-        typed=", ".join(filter(None, (typed_note, late_note))),
+        entry_note=", ".join(filter(None, (typed_note, late_note))),
         corrected=corrected_note,
         void=f"vô hiệu theo sự kiện số {event.voided_by}" if event.voided_by else "",
         contested=f"{CONTESTED} tại sự kiện số {objection_list}" if objection_list else "",
@@ -71,7 +82,7 @@ def attribution(
 
 def objections_at(ledger: Ledger, cut: Cut | None = None) -> list[ObjectionView]:
     """Return the objections that stand now or at a point in time, in recorded order."""
-    history, views = ledger.kept.cached_result(_read_objections, lambda: _read_objections(ledger))
+    history, views = ledger.cache.cached_result(_read_objections, lambda: _read_objections(ledger))
     return [views[r.position] for r in standing([*filter((cut or _NOW).keeps, history)])]
 
 
@@ -83,7 +94,9 @@ def _read_objections(ledger: Ledger) -> tuple[list[AnyRecorded], dict[int, Objec
     journal, views = ledger.journal, {}
     histories = journal.below(Objections.stream_prefix()).values()
     history = (
-        journal.chosen([event.position for stream_events in histories for event in stream_events])
+        journal.events_at(
+            [event.position for stream_events in histories for event in stream_events]
+        )
         if histories
         else []
     )
@@ -97,7 +110,9 @@ def _read_objections(ledger: Ledger) -> tuple[list[AnyRecorded], dict[int, Objec
             if not (carried_from(event) or event.makes_room)
         )
         streams = {
-            event.position: event.stream for event in act if is_objected_with(event, entry, body)
+            event.position: event.stream
+            for event in act
+            if is_covered_by_objection(event, entry, body)
         }
         for copy in copies:
             if copy.corrects and streams.keys() & copy.corrects.replaced:
@@ -115,10 +130,10 @@ def _short_name(ledger: Ledger, entry: AnyRecorded) -> str:
     while isinstance(entry.facts, EnteredInError):
         entry = ledger.journal.at(entry.facts.position)
         verb = "khôi phục " if verb == "bỏ việc " else "bỏ việc "
-    return f"{verb}{entry.facts.called_in_short}"
+    return f"{verb}{entry.facts.short_label}"
 
 
-def respelt_since(
+def former_spelling(
     ledger: Ledger, unit: str, position: int, as_of: Moment, valid_on: date | None
 ) -> tuple[str, int] | None:
     """Return the old spelling of a unit's name, if it was corrected after the event at `position`.
@@ -136,7 +151,7 @@ def respelt_since(
         }
 
     stream = Unit.stream_id(unit)
-    if not (history := ledger.kept.cached_result(respelt_since, ask).get(stream)):
+    if not (history := ledger.cache.cached_result(former_spelling, ask).get(stream)):
         return None
     event, cut = ledger.journal.at(position), ledger.cut(as_of, valid_on)[0]
     known_events = [*filter(cut.keeps, history)]
@@ -149,14 +164,12 @@ def respelt_since(
         for event in known_events[len(before) :]
         if isinstance(event.facts, NameCorrected | EnteredInError)
     ]
-    return (
-        (old_name, corrections[-1].position)
-        if corrections and old_name and old_name != new_name
-        else None
-    )
+    if corrections and old_name and old_name != new_name:
+        return old_name, corrections[-1].position
+    return None
 
 
-def concerning(
+def objections_to(
     objections: Sequence[ObjectionView], positions: Collection[int]
 ) -> tuple[ObjectionView, ...]:
     """Return the objections to the events at `positions`, with `events` narrowed to those."""
@@ -170,14 +183,15 @@ def concerning(
 def with_objections[A: Answer](ledger: Ledger, answer: A) -> A:
     """Return an answer with the objections to the events that it shows or cites."""
     all_objections = objections_at(ledger, Cut(answer.as_of.position, answer.valid_on))
-    objections = concerning(all_objections, {*positions_in(answer)}) if all_objections else ()
+    objections = objections_to(all_objections, {*positions_in(answer)}) if all_objections else ()
     return answer.model_copy(update={"contested": objections}) if objections else answer
 
 
 def positions_in(answer_part: object, name: str = "") -> Iterator[int]:
     """Yield the positions of the events that any part of a query result shows or cites."""
     if type(answer_part) is int:
-        yield from [answer_part] if name.endswith(_CITING) else ()
+        if name.endswith(_POSITION_FIELD_ENDINGS):
+            yield answer_part
     elif isinstance(answer_part, EventTold | Recorded):
         yield from filter(None, (answer_part.position, vars(answer_part).get("voided_by")))
     elif isinstance(answer_part, tuple | list | Mapping):

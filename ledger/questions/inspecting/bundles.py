@@ -1,4 +1,4 @@
-"""Query: which evidence bundles were made on a unit's score, by whom and why?"""
+"""Query: who exported evidence bundles (events with proofs) on a unit's score, and why?"""
 
 from datetime import date
 

@@ -8,15 +8,15 @@ later replacements, corrections and recalls.
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
-from ledger.aggregates.paper import same_paper, states_year
+from ledger.aggregates.document_register import is_same_document, states_year
 from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
+from ledger.projections.cited_documents import papers_of
 from ledger.projections.history import units_of
-from ledger.projections.papers import papers_of
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
@@ -26,7 +26,7 @@ from ledger.questions.answer import (
     version_view,
     voiders,
 )
-from ledger.questions.inspecting.papers import PaperFate, document_changes, fates
+from ledger.questions.inspecting.papers import PaperFate, document_changes, document_fates
 
 EVENTS_SHOWN = 100
 NOT_NAMED = "chưa có sự kiện nào nêu văn bản này"
@@ -35,6 +35,7 @@ _NAMED_AT = (
     "select at_position, season from reading.event"
     " where words @@ %s::tsquery and at_position <= %s order by 1"
 )
+# The units whose events match a full-text query. The unit is the third part of the stream id.
 _CITING = (
     "select split_part(stream, '/', 3) from unnest(%s::text[]) as mark, lateral ("
     " select distinct stream from reading.event"
@@ -94,14 +95,11 @@ def document(
         season = max(last_named, key=last_named.__getitem__, default=None)
     others = _namesake_seasons(ledger, code, season, last_named) if season else ()
     positions = [position for position, of_season in mentions if of_season not in others]
-    events = ledger.journal.chosen(positions[:EVENTS_SHOWN])
-    spellings = {
-        paper.model_dump_json(): paper
-        for event in events
-        for paper in [papers_of(event.facts, event.source)[code].document]
-    }
+    events = ledger.journal.events_at(positions[:EVENTS_SHOWN])
+    papers = (papers_of(event.facts, event.source)[code].document for event in events)
+    spellings = {paper.model_dump_json(): paper for paper in papers}
     versions = FactVersions.around(ledger.journal, events, cut)
-    hidden = versions.hidden()
+    hidden = versions.hidden_positions()
     shown_events = sorted(
         (event for event in events if event.position not in hidden), key=lambda event: event.order
     )
@@ -112,7 +110,7 @@ def document(
         total=len(positions) - len(events) + len(shown_events),
         events=tuple(version_view(event, versions) for event in shown_events),
         units={event.position: units_of(event) for event in events},
-        fates=fates(spellings.values(), document_changes(ledger, cut)),
+        fates=document_fates(spellings.values(), document_changes(ledger, cut)),
         file_cited=file_citations(
             ledger, {d.file for d in spellings.values() if d.file}, cut.position
         ),
@@ -130,7 +128,9 @@ def _namesake_seasons(
     """
     if len(last_named) == 1:
         return ()
-    events = {event.position: event for event in ledger.journal.chosen(sorted(last_named.values()))}
+    events = {
+        event.position: event for event in ledger.journal.events_at(sorted(last_named.values()))
+    }
     papers = {
         of_season: papers_of(events[position].facts, events[position].source)[code].document
         for of_season, position in last_named.items()
@@ -139,7 +139,9 @@ def _namesake_seasons(
     return tuple(
         other
         for other, paper in papers.items()
-        if not (states_year(this_paper) and states_year(paper) and same_paper(this_paper, paper))
+        if not (
+            states_year(this_paper) and states_year(paper) and is_same_document(this_paper, paper)
+        )
     )
 
 
@@ -149,8 +151,10 @@ def file_citations(ledger: Ledger, files: Collection[str], upto: int) -> tuple[F
         return ()
     any_of = " | ".join(f"'#{file}'" for file in files)
     positions = [row[0] for row in ledger.rows(_NAMED_AT, (any_of, upto))]
-    events = ledger.journal.chosen(positions)
-    void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), Cut(upto)))
+    events = ledger.journal.events_at(positions)
+    void = voiders(
+        ledger.journal.error_declarations(sorted({event.stream for event in events}), Cut(upto))
+    )
     first_citations: dict[tuple[str, str], FileCitation] = {}
     for event in (event for event in events if event.position not in void):
         citer = event.whose

@@ -2,7 +2,7 @@
 
 A subscriber gets the events that match, and also those that void, restore, respell or erase
 a matching event; otherwise its copy would go stale. `candidates` reads a superset from the
-database, and `among` narrows it down.
+database, and `narrow` drops the rest.
 """
 
 from collections.abc import Sequence
@@ -53,7 +53,7 @@ class EventFilter(NamedTuple):
         span = PositionSpan(min(after, upto) + 1, upto)
         return journal.matching(span, limit, self.stream, prefixes, stored_topics(topics))
 
-    def among(
+    def narrow(
         self, journal: Journal, candidates: Sequence[AnyRecorded], versions: FactVersions
     ) -> Sequence[AnyRecorded]:
         """Return the candidates that match, or void, restore, respell or erase one that does."""
@@ -70,11 +70,8 @@ class EventFilter(NamedTuple):
             for event in candidates
             if type(facts := event.facts) is ErasureOrdered
         }
-        erased_events = (
-            journal.chosen([position for positions in orders.values() for position in positions])
-            if orders
-            else ()
-        )
+        erased_positions = [position for positions in orders.values() for position in positions]
+        erased_events = journal.events_at(erased_positions) if orders else ()
         wanted_erased = {event.position for event in erased_events if is_wanted(event)}
         return [
             event
@@ -83,9 +80,8 @@ class EventFilter(NamedTuple):
         ]
 
     def _matches(self, event: AnyRecorded) -> bool:
-        is_of_stream = event.stream in self.stream or event.stream.startswith(
-            (*self.stream_prefix,)
-        )
+        prefixes = tuple(self.stream_prefix)
+        is_of_stream = event.stream in self.stream or event.stream.startswith(prefixes)
         if (self.stream or self.stream_prefix) and not is_of_stream:
             return False
         return not self.topic or event.topic in self.topic

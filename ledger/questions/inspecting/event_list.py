@@ -1,11 +1,14 @@
 """Query: the events of a season, filtered and sorted as an inspector asks for them.
 
-The read model `event` finds and sorts them; the events of one page are read from the journal.
-An event without a season, such as a new role, belongs to the season on whose days it falls.
+The read model `event` finds and sorts them (`ledger.projections.events` explains its columns); the
+events of one page are read from the journal. An event without a season, such as a new role,
+belongs to the season on whose days it falls. A "notice" is the event that tells a unit its result,
+and the "standing body" is the council's secretariat. A `Cut` is the point in time that is read.
 
-A "mended" stream has corrections in place: new versions of events, which sort at the
-position ("place") of the original. SQL cannot evaluate every filter on such streams, so
-Python computes lists of positions (`lookups`) and passes them to the query.
+A "mended" stream has corrections in place: new versions of events, which sort at the position
+("place") of the original. What SQL cannot evaluate, Python passes to the query as `lookups`:
+`mended` lists those streams, `hidden` the positions of superseded versions and of the events that
+voided them, and `since_notice` and `among` the matches of `after_notice` and `unexplained`.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -19,14 +22,14 @@ from psycopg import Connection
 from ledger.aggregates.criteria.events import line_names
 from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.scorecard import CriterionScored, ResultNotified, SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import lines_set, with_restatements
+from ledger.aggregates.scorecard.movements import line_movements, movements_with_restatements
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Invalid
-from ledger.kernel.values import VIETNAM, Code, Points, Value, fold_marks
+from ledger.kernel.values import VIETNAM, Code, Points, Value, fold_accents
 from ledger.ledger import Ledger
 from ledger.projections.history import units_of
 from ledger.projections.versions import FactVersions
@@ -39,15 +42,19 @@ from ledger.questions.answer import (
     version_fields,
 )
 from ledger.questions.awarding.award_grounds import CorrectedTotal
-from ledger.questions.inspecting.corrected import is_reasoned, mended_streams, reasoned_acts
-from ledger.questions.inspecting.history import corrected_step
-from ledger.questions.inspecting.proof import clock_steps, doubted_by
-from ledger.questions.scoring.notified import changed_after_notice
+from ledger.questions.inspecting.corrections import (
+    acts_with_reason,
+    corrected_streams,
+    has_given_reason,
+)
+from ledger.questions.inspecting.history import total_correction_for
+from ledger.questions.inspecting.proof import clock_corrections, doubt_declared_at
+from ledger.questions.scoring.notified_totals import changed_after_notice
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import stated_name
 
 PAGE_SIZE = 50
-ALL_AT_ONCE = 20_000
+MAX_EXPORTED_EVENTS = 20_000
 """No more events than this are put into one file."""
 
 Kind = Literal[
@@ -122,7 +129,7 @@ _ORDER_BY: dict[Order, str] = {
 }
 
 
-class Wanted(Value):
+class EventListFilter(Value):
     """Which events are asked for; what is None or False excludes nothing."""
 
     cluster: Code | None = None
@@ -197,7 +204,7 @@ class EventList(Answer):
 def event_list(
     ledger: Ledger,
     season: str,
-    filters: Wanted,
+    filters: EventListFilter,
     sorting: Sorting = NEWEST,
     *,
     page: int = 1,
@@ -208,13 +215,13 @@ def event_list(
     """Return a page of a season's events. Raises Unknown if the season did not exist at `as_of`."""
     cut, moment = ledger.cut(as_of, valid_on)
     season_at(ledger, season, Cut(cut.position))
-    mended_histories = mended_streams(ledger, season, cut)
+    mended_histories = corrected_streams(ledger, season, cut)
     lookups: dict[str, Sequence[object]] = {
         "among": _unexplained_changes(ledger, season, cut) if filters.unexplained else [],
         "hidden": [
             position
             for history in mended_histories.values()
-            for position in FactVersions(history).hidden(by_unit=True)
+            for position in FactVersions(history).hidden_positions(by_unit=True)
         ],
         "since_notice": _since_notice(ledger, mended_histories, cut)
         if filters.after_notice
@@ -248,42 +255,47 @@ def event_list(
     )
 
 
-def whole_list(
+def whole_event_list(
     ledger: Ledger,
     season: str,
-    filters: Wanted,
+    filters: EventListFilter,
     sorting: Sorting = NEWEST,
     *,
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> EventList:
-    """Return all matching events on one page. Raises Invalid if there are over `ALL_AT_ONCE`."""
+    """Return all matching events on one page. Raises Invalid above `MAX_EXPORTED_EVENTS`."""
     listing = event_list(
-        ledger, season, filters, sorting, size=ALL_AT_ONCE, as_of=as_of, valid_on=valid_on
+        ledger, season, filters, sorting, size=MAX_EXPORTED_EVENTS, as_of=as_of, valid_on=valid_on
     )
     if listing.pages > 1:
         raise Invalid(
             both(
-                f"danh sách có {listing.total} việc, một tệp chỉ chứa được {ALL_AT_ONCE}: "
+                f"danh sách có {listing.total} việc, một tệp chỉ chứa được {MAX_EXPORTED_EVENTS}: "
                 "hãy lọc bớt, chẳng hạn theo tháng hoặc theo cụm, khối",
-                f"The list has {listing.total} events, and the limit is {ALL_AT_ONCE}. "
+                f"The list has {listing.total} events, and the limit is {MAX_EXPORTED_EVENTS}. "
                 "Ask for one cluster.",
             )
         )
     return listing
 
 
-_STANDS = """not exists (
+# Aliases in the SQL: `e` is the listed event, `n` a notice, `d` an event that voids `n`, `dd` one
+# that voids `d`, and `w` an event of the season's work (not setup). `upto` is the last position
+# read. Columns: `lowered` and `raised` are the points lost and gained, null if none changed;
+# `behalf` is the organisation for which the event was entered, and `represented` its role.
+_IS_NOT_VOIDED = """not exists (
     select from reading.event d where d.voids = n.at_position and d.at_position <= %(upto)s
        and not exists (select from reading.event dd
                         where dd.voids = d.at_position and dd.at_position <= %(upto)s))"""
 _NOTICES = (
     "left join (select n.stream, min(n.at_position) as first from reading.event n"  # noqa: S608 — ours
-    f" where n.topic = %(notice)s and n.at_position <= %(upto)s and {_STANDS} group by n.stream)"
+    f" where n.topic = %(notice)s and n.at_position <= %(upto)s and {_IS_NOT_VOIDED}"
+    " group by n.stream)"
     " notice on notice.stream = e.stream"
 )
 """Joins to each event the first valid notice of its scorecard's result."""
-_FOUND = (
+_PAGE_QUERY = (
     "with found as {once} (select e.at_position, {place} as place, {order} as by"
     " from reading.event e {notices} where {where})"
     " select (select count(*) from found), array(select at_position from found"
@@ -318,6 +330,8 @@ _WITHOUT_SETUP = (
 )
 _CHANGED = "e.lowered is not null"
 _AS_REPRESENTED = "case when e.represented is not null then e.behalf end"
+# The SQL condition for each field of `EventListFilter`. In a stream id such as
+# `scorecard/2024/PX01`, part 1 is the kind of stream and part 3 is the unit.
 _CONDITIONS = {
     "cluster": _OF_CLUSTER,
     "unit": _OF_UNITS.format("= %(unit)s"),
@@ -371,18 +385,18 @@ def _unexplained_changes(ledger: Ledger, season: str, cut: Cut) -> list[int]:
         " and lowered is not null and papers is null and at_position <= %s"
     )
     positions = ledger.column(query, (season, CriterionScored.topic, cut.position))
-    scorings = ledger.journal.chosen(positions)
+    scorings = ledger.journal.events_at(positions)
     inquiries = ledger.journal.below(Inquiries.stream_prefix(season), until=cut).values()
-    with_reason = reasoned_acts(event for history in inquiries for event in standing(history))
+    with_reason = acts_with_reason(event for history in inquiries for event in standing(history))
     return [
         event.position
         for event in scorings
-        if not (event.facts.reason or event.erased or is_reasoned(event, with_reason))
+        if not (event.facts.reason or event.erased or has_given_reason(event, with_reason))
     ]
 
 
 def _find_page(
-    connection: Connection[Any], season: str, filters: Wanted, sorting: Sorting, cut: Cut,
+    connection: Connection[Any], season: str, filters: EventListFilter, sorting: Sorting, cut: Cut,
     *, lookups: Mapping[str, Sequence[object]], offset: int, size: int,
 ) -> tuple[int, list[int]]:  # fmt: skip
     """Return how many events are found, and the positions of those on one page."""
@@ -399,7 +413,7 @@ def _find_page(
     # counted separately, and one page is found by the key alone.
     selective_filters = active_filters.keys() - {"late", "without_setup", "since", "until"}
     place = "coalesce(e.stands_at, e.at_position)" if lookups["mended"] else "e.at_position"
-    query = _FOUND.format(
+    query = _PAGE_QUERY.format(
         place=place,
         once="materialized" if selective_filters else "not materialized",
         order=_ORDER_BY[sorting.by].format(place=place),
@@ -413,7 +427,7 @@ def _find_page(
         "valid_on": cut.valid_on,
         "notice": ResultNotified.topic,
         "role": filters.role and filters.role.value,
-        "paper": fold_marks(" ".join((filters.paper or "").split())),
+        "paper": fold_accents(" ".join((filters.paper or "").split())),
         "criterion": f" {filters.criterion} ",
         **lookups,
         "size": size,
@@ -430,12 +444,12 @@ def _listed_events(
     mended_histories: Mapping[str, Sequence[AnyRecorded]],
 ) -> tuple[ListedEvent, ...]:
     """Return the events at these positions, in this order."""
-    events = {event.position: event for event in ledger.journal.chosen(positions)}
+    events = {event.position: event for event in ledger.journal.events_at(positions)}
     versions = FactVersions.around(ledger.journal, events.values(), cut)
     names = _criterion_names(ledger, events.values())
     corrected_totals = (
         {
-            position: corrected_step(ledger, event, mended_histories.get)
+            position: total_correction_for(ledger, event, mended_histories.get)
             for position, event in events.items()
         }
         if mended_histories
@@ -445,9 +459,11 @@ def _listed_events(
         _view(events[position], versions, names, corrected_totals.get(position))
         for position in positions
     )
-    if clock_steps(ledger):  # do not report a delay if the clock was unreliable
+    if clock_corrections(ledger):  # do not report a delay if the clock was unreliable
         for view in views:
-            if doubted_by(ledger, view.corrects.act_from if view.corrects else view.position):
+            if doubt_declared_at(
+                ledger, view.corrects.act_from if view.corrects else view.position
+            ):
                 view.days_late, view.has_doubtful_time = 0, True
     return views
 
@@ -459,7 +475,9 @@ def _view(
     corrected_total: CorrectedTotal | None,
 ) -> ListedEvent:
     lines = (
-        () if isinstance(recorded.facts, SelfScoreSubmitted) else with_restatements(recorded.facts)
+        ()
+        if isinstance(recorded.facts, SelfScoreSubmitted)
+        else movements_with_restatements(recorded.facts)
     )
     changes = [
         change
@@ -486,7 +504,7 @@ def _view(
 
 def _criterion_names(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[tuple[str, str], str]:
     """Return the names of the criteria of the cards that events changed, by stream and code."""
-    cards = sorted({r.stream for r in events if lines_set(r.facts)})
+    cards = sorted({r.stream for r in events if line_movements(r.facts)})
     names = {}
     for stream, history in ledger.journal.histories(cards).items():
         submissions = [r for r in standing(history) if isinstance(r.facts, SelfScoreSubmitted)]
@@ -497,6 +515,7 @@ def _criterion_names(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[tupl
             facts.criteria, facts.criteria_version, submissions[-1].position
         ):
             names_by_code = line_names(version)
+            # Points may also be stated for a group (a row without a type), or for the total.
             groups = [row.code for row in version.criteria if row.type is None]
             groups += [] if facts.is_total_only else [TOTAL_LINE]
             names_by_code |= {group: stated_name(group, names_by_code) for group in groups}

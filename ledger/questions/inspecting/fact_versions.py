@@ -34,7 +34,9 @@ class FactVersion(NamedTuple):
 def version_of(ledger: Ledger, event: AnyRecorded) -> FactVersion:
     """Classify an event: new fact, correction, copy or voiding. Later events never change this."""
     journal, is_declaration = ledger.journal, type(event.facts) is EnteredInError
-    declarations = journal.errors([event.stream], Cut(event.position)) if is_declaration else ()
+    declarations = (
+        journal.error_declarations([event.stream], Cut(event.position)) if is_declaration else ()
+    )
     return version_among(FactVersions(declarations, journal), event)
 
 
@@ -48,12 +50,14 @@ def version_among(versions: FactVersions, event: AnyRecorded) -> FactVersion:
             return FactVersion("NEW", event, event.position, 1)
         first = event.corrects.replaced[0]
         return FactVersion("COPY" if carried_from(event) else "CORRECTED", event, first, 1)
-    earlier = [r for r in versions.declared_in(event.stream) if r.position < event.position]
+    earlier = [r for r in versions.declarations_in(event.stream) if r.position < event.position]
     target = versions.fact(event)
-    was_void, is_void = (
-        target.position in voided(events) for events in (earlier, [*earlier, event])
-    )
-    kind: VersionKind = "REPLACED" if event.corrects else "VOIDED" if is_void else "RESTORED"
+    was_void = target.position in voided(earlier)
+    is_void = target.position in voided([*earlier, event])
+    kind: VersionKind = "VOIDED" if is_void else "RESTORED"
+    if event.corrects:  # the voiding is part of a correction, which records a new version
+        kind = "REPLACED"
+    # Blank the erasable fields, so that the result does not depend on a later erasure.
     text_free = target.facts.model_copy(update=dict.fromkeys(target.facts.erasable))
     target = target.model_copy(update={"facts": text_free})
     return FactVersion(kind, target, version_among(versions, target).first, was_void - is_void)

@@ -27,7 +27,7 @@ from ledger.questions.answer import (
     Moment,
     cut_view,
     event_view,
-    nothing_about,
+    no_events_for_unit,
     season_at,
     version_fields,
     version_view,
@@ -35,10 +35,10 @@ from ledger.questions.answer import (
 from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
 from ledger.questions.inspecting.event_filter import EventFilter
 from ledger.questions.inspecting.fact_versions import VersionKind, version_among
-from ledger.questions.inspecting.papers import PaperFate, document_changes, fates
+from ledger.questions.inspecting.papers import PaperFate, document_changes, document_fates
 from ledger.questions.inspecting.proof import ProofTold, proof_view
-from ledger.questions.organising.persons import NOBODY, Seer, names_of, reference
-from ledger.questions.reporting.feed_tokens import ResumeToken, mark_of_position, subject_of
+from ledger.questions.organising.persons import NOBODY, NameAccess, names_of, person_reference
+from ledger.questions.reporting.feed_tokens import ResumeToken, mark_of_position, token_subject_of
 
 PAGE_MAX = 1_000
 
@@ -129,7 +129,7 @@ def history(
     *,
     as_of: Moment = None,
     valid_on: date | None = None,
-    to: Seer = NOBODY,
+    to: NameAccess = NOBODY,
 ) -> History:
     """Return a unit's history in a season, including voided events.
 
@@ -149,7 +149,7 @@ def history_entries(
     season: str,
     unit: str,
     cut: Cut,
-    viewer: Seer = NOBODY,
+    viewer: NameAccess = NOBODY,
     preloaded: Sequence[AnyRecorded] = (),
 ) -> tuple[HistoryEntry, ...]:
     """Return the events about a unit in a season up to `cut`, with the points that they changed.
@@ -165,12 +165,12 @@ def history_entries(
     if not rows:
         if ledger.journal.history(Season.stream_id(season)):  # it may have been recorded later
             season_at(ledger, season, Cut(cut.position))
-        raise nothing_about(unit, season)
+        raise no_events_for_unit(unit, season)
     figures = {row[0]: row[1:] for row in rows}
     by_position = {event.position: event for event in preloaded}
     by_position |= {
         event.position: event
-        for event in ledger.journal.chosen([*figures.keys() - by_position.keys()])
+        for event in ledger.journal.events_at([*figures.keys() - by_position.keys()])
     }
     known_events = (
         by_position[position]
@@ -178,7 +178,7 @@ def history_entries(
         if position in by_position and cut.keeps(by_position[position])
     )
     versions = FactVersions(known_events, ledger.journal)
-    events = versions.listed(with_taken=True)
+    events = versions.visible_history(with_taken=True)
     names = names_of(ledger, events, viewer)
     stream, entries = Scorecard.stream_id(season, unit), []
     is_corrected = any(event.corrects for event in by_position.values() if event.stream == stream)
@@ -191,15 +191,15 @@ def history_entries(
                 criterion=criterion,
                 before=before,
                 after=after,
-                person=reference(recorded),
+                person=person_reference(recorded),
                 person_name=names.get(recorded.position),
-                corrected=corrected_step(ledger, recorded, lambda _: card) if card else None,
+                corrected=total_correction_for(ledger, recorded, lambda _: card) if card else None,
             )
         )
     return tuple(entries)
 
 
-def corrected_step(
+def total_correction_for(
     ledger: Ledger, step: AnyRecorded, card_of: Callable[[str], Sequence[AnyRecorded] | None]
 ) -> CorrectedTotal | None:
     """Return the later correction of the total that an award or grade event relied on, or None.
@@ -213,16 +213,16 @@ def corrected_step(
         case GradeDecided() as e:
             went_by = e.by_rules.points
         case AwardReviewFlagged() as e:
-            return corrected_step(ledger, ledger.journal.at(e.decided), card_of)
+            return total_correction_for(ledger, ledger.journal.at(e.decided), card_of)
         case _:
             return None
     card = card_of(Scorecard.stream_id(*step.stream.split("/")[1:]))
     return corrected_total(went_by, step.stands_at, card or ())
 
 
-def _card_if_mended(ledger: Ledger, card: str, cut: Cut) -> Sequence[AnyRecorded]:
+def _card_if_corrected(ledger: Ledger, card: str, cut: Cut) -> Sequence[AnyRecorded]:
     """Return a scorecard's history if it contains a correction, else nothing."""
-    is_corrected = any(r.corrects for r in ledger.journal.errors([card], cut))
+    is_corrected = any(r.corrects for r in ledger.journal.error_declarations([card], cut))
     return ledger.journal.history(card, cut) if is_corrected else ()
 
 
@@ -238,7 +238,7 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     topic: Sequence[str] = (),
     resume: str | None = None,
     facts: bool = False,
-    to: Seer = NOBODY,
+    to: NameAccess = NOBODY,
 ) -> EventPage:
     """Return a page of at most `limit` events (1 to 1000) after a position or a resume token.
 
@@ -254,7 +254,7 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
     event_filter = EventFilter(*([names] if isinstance(names, str) else names for names in filters))
     event_filter.check()
     cut, moment = ledger.cut(as_of, valid_on)
-    subject = subject_of("events", None, None, *map(sorted, event_filter), str(valid_on))
+    subject = token_subject_of("events", None, None, *map(sorted, event_filter), str(valid_on))
     # The token must not point beyond the journal's end, or before what the client has read.
     horizon = cut.position if after <= cut.position else min(after, ledger.journal.head()[0])
     if after > horizon and resume is None:  # with a token it is a sign of a restore, and a Conflict
@@ -281,7 +281,7 @@ def events(  # noqa: PLR0913 — all but the ledger are optional
         for recorded in candidates
         if cut.keeps(recorded) or type(recorded.facts) is ErasureOrdered
     ]
-    page_events = event_filter.among(journal, known_events, versions)
+    page_events = event_filter.narrow(journal, known_events, versions)
     names = names_of(ledger, page_events, to) if facts else {}
     return EventPage(
         as_of=cut_view(moment),
@@ -317,7 +317,7 @@ def event(
     *,
     as_of: Moment = None,
     valid_on: date | None = None,
-    to: Seer = NOBODY,
+    to: NameAccess = NOBODY,
 ) -> EventWhole:
     """Return one event with its full payload, and the positions of its neighbours in its stream.
 
@@ -340,7 +340,9 @@ def event(
         previous_in_stream=_position(stream, at_index - 1),
         next_in_stream=_position(stream, at_index + 1),
         proof=proof_view(ledger, position),
-        corrected=corrected_step(ledger, recorded, lambda card: _card_if_mended(ledger, card, cut)),
+        corrected=total_correction_for(
+            ledger, recorded, lambda card: _card_if_corrected(ledger, card, cut)
+        ),
     )
 
 
@@ -349,7 +351,7 @@ def _fates(ledger: Ledger, recorded: AnyRecorded, cut: Cut) -> tuple[PaperFate, 
 
     Changes that this event itself records are left out.
     """
-    all_fates = fates(event_view(recorded).documents, document_changes(ledger, cut))
+    all_fates = document_fates(event_view(recorded).documents, document_changes(ledger, cut))
     return tuple(fate for fate in all_fates if fate.position != recorded.position)
 
 

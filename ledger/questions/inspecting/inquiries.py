@@ -94,7 +94,7 @@ def inquiries(
                 answers=tuple(
                     event_view(valid_events[answer]) for answer in questions[position].answers
                 ),
-                late=questions[position].late(today),
+                late=questions[position].days_late(today),
                 is_waiting=questions[position].is_waiting,
             )
             for position, event in valid_events.items()
@@ -113,11 +113,11 @@ def inquiries(
 
 
 class OpenInquiry(NamedTuple):
-    """A question without an answer."""
+    """An unanswered question. `as_head`: the unit is asked as the cluster head of `about_unit`."""
 
     season: str
     position: int
-    about: str
+    about_unit: str
     due: date | None
     as_head: bool = False
 
@@ -138,4 +138,4 @@ def unanswered_inquiries(ledger: Ledger, unit: str) -> tuple[OpenInquiry, ...]:
             )
         return by_unit
 
-    return tuple(ledger.kept.cached_result("unanswered inquiries", ask).get(unit, ()))
+    return tuple(ledger.cache.cached_result("unanswered inquiries", ask).get(unit, ()))

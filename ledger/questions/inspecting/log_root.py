@@ -11,7 +11,7 @@ from ledger.journal.server.replication import wait_replicated
 from ledger.kernel.values import VIETNAM, viet_day
 from ledger.ledger import Ledger
 from ledger.proofs.merkle.proofs import root_from_tiles
-from ledger.proofs.merkle.reading import ProofError
+from ledger.proofs.merkle.strict_parsing import ProofError
 from ledger.proofs.merkle.tree import Frontier
 from ledger.rulebook.regulation import Regulation
 
@@ -37,7 +37,7 @@ def log_root(ledger: Ledger, position: int) -> bytes:
     return tree.root()
 
 
-def made_from(
+def provenance_line(
     ledger: Ledger,
     position: int,
     recorded_at: datetime,
@@ -54,7 +54,8 @@ def made_from(
     day_limit = f"; chỉ tính các việc đến hết ngày {viet_day(valid_on)}" if valid_on else ""
     day = viet_day(recorded_at.astimezone(VIETNAM).date())
     is_example = rules and rules.paper and not rules.paper.is_real
-    return (f"Xét theo quy định {rules.status}. " if rules and is_example else "") + (
-        f"Lập từ sổ cái thi đua đến hết sự kiện số {position}, ngày {day}{day_limit}. "
+    caveat = f"Xét theo quy định {rules.status}. " if rules and is_example else ""
+    return (
+        f"{caveat}Lập từ sổ cái thi đua đến hết sự kiện số {position}, ngày {day}{day_limit}. "
         f"Mã kiểm sổ cái: {check_code}"
     )

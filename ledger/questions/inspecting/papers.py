@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ledger.aggregates.paper import Noted, PaperRegister, same_paper
+from ledger.aggregates.document_register import PaperRegister, RegisterEntry, is_same_document
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.values import DocumentRef
@@ -21,19 +21,21 @@ class PaperFate:
     position: int
 
 
-def document_changes(ledger: Ledger, cut: Cut) -> tuple[Noted, ...]:
+def document_changes(ledger: Ledger, cut: Cut) -> tuple[RegisterEntry, ...]:
     """Return all recorded replacements, corrections and recalls of documents, in order."""
-    return noted_in(ledger.reckoning(cut))
+    return document_changes_in(ledger.reckoning(cut))
 
 
 @reckoned
-def noted_in(reckoning: Reckoning) -> tuple[Noted, ...]:
+def document_changes_in(reckoning: Reckoning) -> tuple[RegisterEntry, ...]:
     """Return all replacements, corrections and recalls of documents in a snapshot, in order."""
     notes = [note for state in reckoning.states(PaperRegister).values() for note in state.noted]
     return tuple(sorted(notes, key=lambda note: note.position))
 
 
-def fates(documents: Iterable[DocumentRef], notes: Iterable[Noted]) -> tuple[PaperFate, ...]:
+def document_fates(
+    documents: Iterable[DocumentRef], notes: Iterable[RegisterEntry]
+) -> tuple[PaperFate, ...]:
     """Return the replacements, corrections and recalls of these documents, in order."""
     cited_documents = list(documents)
     return tuple(
@@ -45,5 +47,5 @@ def fates(documents: Iterable[DocumentRef], notes: Iterable[Noted]) -> tuple[Pap
             position=note.position,
         )
         for note in notes
-        if any(same_paper(note.document, document) for document in cited_documents)
+        if any(is_same_document(note.document, document) for document in cited_documents)
     )

@@ -11,7 +11,7 @@ from dataclasses import replace
 from datetime import datetime
 from time import monotonic, sleep
 
-from ledger.aggregates.log import STREAM, ClockConfirmed, EntriesBegun, SuccessorBegun
+from ledger.aggregates.log import LOG_STREAM, ClockConfirmed, EntriesBegun, SuccessorBegun
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.chosen_language import mark_untranslated
@@ -19,17 +19,17 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
-from ledger.log.beginning import HERE
+from ledger.log.beginning import LOCAL_WITNESS
 from ledger.log.view import LogView, ProofState, Proven
 from ledger.proofs.merkle.proof_text import TlogProof
-from ledger.proofs.merkle.reading import MerkleError, base64_of
+from ledger.proofs.merkle.strict_parsing import MerkleError, base64_of
 
 _POLL_SECONDS = 0.1
-_ALONE = phrase(
+_LOCAL_WITNESS_CAVEAT = phrase(
     "Nhân chứng này chạy trên chính máy của sổ cái nên không chứng minh được gì đối với người quản "
     "trị máy đó; muốn vậy phải có nhân chứng của cơ quan khác."
 )
-_NAMES = {HERE: phrase("nhân chứng tại chỗ")}
+_NAMES = {LOCAL_WITNESS: phrase("nhân chứng tại chỗ")}
 
 
 class WitnessTold(Value):
@@ -103,10 +103,12 @@ def log_state_view(ledger: Ledger) -> LogTold:
 def _describe_predecessor(ledger: Ledger) -> str:
     """Return which log this one follows and what is known to be missing; else nothing."""
     successions = [r.facts for r in _log_events(ledger) if isinstance(r.facts, SuccessorBegun)]
-    return "".join(
-        f" Nhật ký này nối tiếp nhật ký {event.before} từ sau sự kiện số {event.position}: "
-        f"{event.lacks}."
-        for event in successions[-1:]
+    if not successions:
+        return ""
+    latest = successions[-1]
+    return (
+        f" Nhật ký này nối tiếp nhật ký {latest.before} từ sau sự kiện số {latest.position}: "
+        f"{latest.loss_description}."
     )
 
 
@@ -161,7 +163,7 @@ def wait_for_proof(
 ) -> ProofTold:
     """Return the proof once the position is witnessed, the log has stopped, or time is up.
 
-    The wait also ends when `has_left` reports that the client no longer listens.
+    The wait also ends if there is no log, or `has_left` reports that the client no longer listens.
     """
     until = monotonic() + seconds
     while True:
@@ -195,7 +197,7 @@ def _view(ledger: Ledger, state: ProofState) -> ProofTold:
         since=_proven_since(ledger, state),
         size=state.size or None,
         witnesses=tuple(WitnessTold(**w._asdict()) for w in state.witnesses),
-        alone=state.alone if state.witnesses else None,
+        alone=state.has_only_local_witnesses if state.witnesses else None,
         stopped=state.alarm,
     )
 
@@ -222,7 +224,7 @@ def _describe_proof(ledger: Ledger, state: ProofState) -> str:
         sentences.append(
             phrase("Giờ ghi do sổ tự khai: chỉ được chứng thực từ {signed}.", signed=signed_at)
         )
-    for step in clock_steps(ledger):
+    for step in clock_corrections(ledger):
         if state.position >= (step.facts.first or step.position):
             doubts = join_messages("; ", step.facts.consequences)
             sentences.append(
@@ -251,35 +253,35 @@ def _late_entry_time(ledger: Ledger, position: int) -> datetime | None:
     return next((r.recorded_at for r in starts if position <= r.facts.last), None)
 
 
-def clock_steps(ledger: Ledger) -> list[AnyRecorded]:
+def clock_corrections(ledger: Ledger) -> list[AnyRecorded]:
     """Return the `ClockConfirmed` events that affect other events' recording times."""
     steps = (r for r in _log_events(ledger) if isinstance(r.facts, ClockConfirmed))
     return [r for r in steps if r.facts.consequences]
 
 
-def doubted_by(ledger: Ledger, position: int) -> int | None:
+def doubt_declared_at(ledger: Ledger, position: int) -> int | None:
     """Return the position of the event that declares another's time doubtful."""
-    return next((r.position for r in clock_steps(ledger) if position in r.facts.doubtful), None)
+    return next(
+        (r.position for r in clock_corrections(ledger) if position in r.facts.doubtful), None
+    )
 
 
-def set_back_by(ledger: Ledger, position: int, recorded_at: datetime) -> int | None:
+def clock_reset_position(ledger: Ledger, position: int, recorded_at: datetime) -> int | None:
     """Return the position of the clock reset that explains why an event's time runs backwards.
 
     Returns None unless the event's time is earlier than that of the last event before a reset.
     """
-    steps = (r.position for r in clock_steps(ledger) if r.facts.set_back_from)
-    return next(
-        (
-            step
-            for step in steps
-            if step < position and recorded_at < ledger.cut(step - 1)[1].recorded_at
-        ),
-        None,
-    )
+    steps = (r.position for r in clock_corrections(ledger) if r.facts.set_back_from)
+    for step in steps:
+        if step < position and recorded_at < ledger.cut(step - 1)[1].recorded_at:
+            return step
+    return None
 
 
 def _log_events(ledger: Ledger) -> tuple[AnyRecorded, ...]:
-    return ledger.kept.cached_result("log", lambda: ledger.journal.histories([STREAM])[STREAM])
+    return ledger.cache.cached_result(
+        "log", lambda: ledger.journal.histories([LOG_STREAM])[LOG_STREAM]
+    )
 
 
 def _status_sentences(state: ProofState) -> list[str]:
@@ -310,8 +312,8 @@ def _status_sentences(state: ProofState) -> list[str]:
                     by=signature_clause,
                 )
             ]
-            if state.witnesses and state.alone:
-                sentences.append(_ALONE)
+            if state.witnesses and state.has_only_local_witnesses:
+                sentences.append(_LOCAL_WITNESS_CAVEAT)
             sentences += (
                 phrase(
                     "{witness} vận hành cả sổ này, nên chữ ký đó không phải xác nhận độc lập đối "
@@ -342,7 +344,7 @@ def proof_line(proof: ProofTold) -> str:
         return "Việc chứng thực sổ đã dừng: cần kiểm tra"
     if proof.state is not Proven.WITNESSED:
         return "Số liệu mới nhất chưa được chứng thực"
-    if proof.alone:
+    if proof.alone or not proof.witnesses:
         return "Sổ chưa có xác nhận độc lập"
     remote = [witness for witness in proof.witnesses if not witness.here]
     others = [witness for witness in remote if not witness.same_operator]

@@ -20,8 +20,8 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.values import DocumentRef, printed_day, printed_number
 from ledger.ledger import Ledger
+from ledger.projections.cited_documents import every_paper
 from ledger.projections.events import cluster_of
-from ledger.projections.papers import every_paper
 from ledger.proofs.paper_signatures.report import PdfReport
 from ledger.proofs.paper_signatures.verdicts import FileSignatures, verdict_on
 from ledger.questions.answer import voiders
@@ -35,17 +35,17 @@ AS_ISSUED: dict[AsIssued, str] = {
 }
 name_codes(AsIssued, AS_ISSUED)
 
-_ISSUED = (
+_DRAFTS_SQL = (
     "select file, sha256 from desk.papers, unnest(replaced || signed) file"
     " where file = any(%s) order by file = signed, at"
 )
-_OF_SEASON = (
+_SEASON_EVENTS_SQL = (
     "select notification_id from ledger.events where notification_id <= %s"
     " and (split_part(originator_id, '/', 2) = %s or originator_id = any(%s))"
 )
 # `offset 0` keeps the other conditions out of the lookup. With them, the plan of the prepared
 # statement scans a second index once for each file.
-_CITING = (
+_CITING_EVENTS_SQL = (
     "select distinct at_position from ledger.files, lateral ("
     " select at_position, season, stream from reading.event"
     " where words @@ ('''#' || sha256 || '''')::tsquery offset 0) citing"
@@ -99,22 +99,18 @@ def signatures_of(ledger: Ledger, files: Iterable[str | None]) -> dict[str, Sign
 def _verdicts(ledger: Ledger, files: Iterable[str | None]) -> dict[str, SignaturesView]:
     if not (hashes := [*{*filter(None, files)}]):
         return {}
-    drafts = dict(ledger.rows(_ISSUED, (hashes,)))
+    drafts = dict(ledger.rows(_DRAFTS_SQL, (hashes,)))
     reports = ledger.certificates.reports([*hashes, *drafts.values()])
 
     def read_verdict(file: str) -> FileSignatures:
         return verdict_on(ledger.certificates.pdf(file), reports[file])
 
-    return {
-        file: SignaturesView(
-            **dict(ledger.kept.cached_result((file, reports[file]), partial(read_verdict, file))),
-            as_issued=_compare_pages(reports[file], reports[drafts[file]])
-            if file in drafts
-            else None,
-        )
-        for file in hashes
-        if file in reports
-    }
+    def view(file: str) -> SignaturesView:
+        verdict = ledger.cache.cached_result((file, reports[file]), partial(read_verdict, file))
+        as_issued = _compare_pages(reports[file], reports[drafts[file]]) if file in drafts else None
+        return SignaturesView(**dict(verdict), as_issued=as_issued)
+
+    return {file: view(file) for file in hashes if file in reports}
 
 
 def _compare_pages(signed_copy: PdfReport, draft: PdfReport) -> AsIssued:
@@ -124,11 +120,8 @@ def _compare_pages(signed_copy: PdfReport, draft: PdfReport) -> AsIssued:
     """
     if signed_copy.pages and signed_copy.pages == draft.pages:
         return "NOT_COMPARABLE" if signed_copy.covered_pages else "SAME"
-    return (
-        "DIFFERENT"
-        if signed_copy.made_by and signed_copy.made_by == draft.made_by
-        else "NOT_COMPARABLE"
-    )
+    is_same_program = signed_copy.made_by and signed_copy.made_by == draft.made_by
+    return "DIFFERENT" if is_same_program else "NOT_COMPARABLE"
 
 
 def cited_pdfs(
@@ -141,13 +134,13 @@ def cited_pdfs(
     if cut.valid_on:
         return _read_cited_pdfs(ledger, season, cut, streams)
     key = cited_pdfs, season, ledger.certificates.version(), frozenset(streams)
-    cache: dict[None, tuple[int, list[CitedPdf]]] = ledger.kept.cached_result(key, dict)
+    cache: dict[None, tuple[int, list[CitedPdf]]] = ledger.cache.cached_result(key, dict)
     cached_position, pdfs = cache.get(None, (0, []))
-    if not (cached_position and 0 <= cut.position - cached_position <= PAGE) or any(
+    new_count = cut.position - cached_position
+    is_recent = cached_position and 0 <= new_count <= PAGE
+    if not is_recent or any(
         type(event.facts) is EnteredInError or papers_with_files([event])
-        for event in ledger.journal.since(
-            cached_position, limit=cut.position - cached_position, whole=False
-        )
+        for event in ledger.journal.since(cached_position, limit=new_count, whole=False)
     ):
         pdfs = _read_cited_pdfs(ledger, season, cut, streams)
     if cut.position >= cached_position:
@@ -161,17 +154,19 @@ def _read_cited_pdfs(
     params = cut.position, season, [*streams]
     with ledger.glancing() as connection:
         try:
-            rows = connection.execute(_CITING, params).fetchall()
+            rows = connection.execute(_CITING_EVENTS_SQL, params).fetchall()
         except UndefinedTable:  # the read models are built at the first start
-            rows = connection.execute(_OF_SEASON, params).fetchall()
+            rows = connection.execute(_SEASON_EVENTS_SQL, params).fetchall()
     if not rows:
         return []
     events = [
         event
-        for event in ledger.journal.chosen([position for (position,) in rows])
+        for event in ledger.journal.events_at([position for (position,) in rows])
         if cut.keeps(event)
     ]
-    void = voiders(ledger.journal.errors(sorted({event.stream for event in events}), cut))
+    void = voiders(
+        ledger.journal.error_declarations(sorted({event.stream for event in events}), cut)
+    )
     # Skip derived events: a flag copies its cause's document, and survives that one's correction.
     acts = (
         event for event in events if event.position not in void and event.facts.nature != "DERIVED"
@@ -194,10 +189,8 @@ def papers_with_files(events: Iterable[AnyRecorded]) -> list[DocumentRef]:
 def describe_mismatch(document: DocumentRef, number: str | None, day: date | None) -> str:
     """Return how a document's number and day differ from those in its file."""
     typed_number = document.number or printed_number(document.printed).get("number", "")
-    typed_number, typed_day = (
-        re.split("[/-]", typed_number)[0].strip(),
-        document.date or printed_day(document.printed),
-    )
+    typed_number = re.split("[/-]", typed_number)[0].strip()
+    typed_day = document.date or printed_day(document.printed)
     differences = []
     if number and typed_number and typed_number.lower().lstrip("0") != number.lower().lstrip("0"):
         differences.append(

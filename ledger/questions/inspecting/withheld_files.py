@@ -9,15 +9,15 @@ import json
 from collections.abc import Iterable
 from functools import partial
 
+from ledger.aggregates.document_register import is_same_document
 from ledger.aggregates.erasure_register import ErasureOrdered, ErasureRegister
-from ledger.aggregates.paper import same_paper
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
-from ledger.projections.papers import every_paper
+from ledger.projections.cited_documents import every_paper
 from ledger.questions.organising.directory import usable_roles
 
 _WITH_TITLE = (
@@ -38,12 +38,12 @@ def files_cited(ledger: Ledger, events: Iterable[AnyRecorded]) -> dict[str, str]
     """
     cited_papers = _papers_of(events)
     printed_titles = sorted({paper.printed for paper in cited_papers})
-    others = ledger.kept.cached_result(
+    others = ledger.cache.cached_result(
         ("files of titles", *printed_titles), partial(_papers_with_titles, ledger, printed_titles)
     )
     papers = [
         *cited_papers,
-        *(other for other in others if any(same_paper(other, p) for p in cited_papers)),
+        *(other for other in others if any(is_same_document(other, p) for p in cited_papers)),
     ]
     titles = {file: p.printed for p in papers for file in (p.file, p.sha256) if file}
     missing = ledger.unkept([*titles]) if titles else ()
@@ -58,18 +58,19 @@ def _papers_with_titles(ledger: Ledger, titles: list[str]) -> list[DocumentRef]:
     """Return the documents with files in the events that have one of these titles."""
     json_titles = [json.dumps(title, ensure_ascii=False).encode() for title in titles]
     positions = ledger.column(_WITH_TITLE, (json_titles,))
-    papers = _papers_of(ledger.journal.chosen(positions) if positions else ())
+    papers = _papers_of(ledger.journal.events_at(positions) if positions else ())
     return [*{paper: None for paper in papers if paper.file}]
 
 
 def withheld_files(ledger: Ledger) -> set[str]:
     """Return the SHA-256 of every file that only inspectors may get."""
-    erased_positions = ledger.kept.cached_result(
+    erased_positions = ledger.cache.cached_result(
         "erased positions", lambda: _erased_positions(ledger)
     )
-    if not (
-        files := erased_positions and files_cited(ledger, ledger.journal.chosen(erased_positions))
-    ):
+    files = (
+        files_cited(ledger, ledger.journal.events_at(erased_positions)) if erased_positions else {}
+    )
+    if not files:
         return set()
     versions = ledger.column(_VERSIONS, ([*files],))
     return {*files, *(file for file in versions if file)}

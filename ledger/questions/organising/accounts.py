@@ -16,18 +16,18 @@ from ledger.ledger import Ledger
 from ledger.questions.organising.directory import roles_of
 
 STREAM = Accounts.stream_template
-STARTED = "ledger.start"
+START_COMMAND = "ledger.start"
 """The command that founded a ledger from its first page."""
 
 
-def opens_by_code(ledger: Ledger, person: str) -> bool:
+def can_identify_by_code(ledger: Ledger, person: str) -> bool:
     """Return whether `thidua token` may identify this person by their code.
 
     The person must have had a role. It is never allowed in a ledger that was founded through
     its first web page and has had linked accounts.
     """
-    has_accounts = ledger.kept.cached_result("ever linked", lambda: ever_linked(ledger))
-    return is_known(ledger, person) and not (has_accounts and started_by_page(ledger))
+    has_accounts = ledger.cache.cached_result("ever linked", lambda: ever_linked(ledger))
+    return is_known_person(ledger, person) and not (has_accounts and started_by_page(ledger))
 
 
 def account_of(ledger: Ledger, issuer: str, subject: str) -> IssuerAccount | None:
@@ -61,10 +61,10 @@ def ever_linked(ledger: Ledger) -> bool:
 
 def started_by_page(ledger: Ledger) -> bool:
     """Return whether the ledger was founded from its first page, where nobody chooses a code."""
-    return any(first.command == STARTED for first in ledger.journal.chosen([1]))
+    return any(first.command == START_COMMAND for first in ledger.journal.events_at([1]))
 
 
-def is_known(ledger: Ledger, person: str) -> bool:
+def is_known_person(ledger: Ledger, person: str) -> bool:
     """Return whether a text is the code of a person who ever had a role."""
     try:
         person_code = code(person)
@@ -81,7 +81,7 @@ def _only_linked(ledger: Ledger, accounts: Sequence[IssuerAccount]) -> list[Issu
     return [account for account in accounts if account.mark in marks[account.person]]
 
 
-def administers(ledger: Ledger, person: str) -> bool:
+def is_administrator(ledger: Ledger, person: str) -> bool:
     """Return whether a person is an administrator today."""
     roles = ledger.state(RoleBinding, person)
-    return any(binding.role is Role.ADMIN for binding in roles.held(ledger.today()))
+    return any(binding.role is Role.ADMIN for binding in roles.roles_on(ledger.today()))

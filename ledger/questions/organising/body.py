@@ -19,12 +19,14 @@ from ledger.questions.answer import Answer, EventTold, cut_view, event_view
 from ledger.questions.organising.directory import RoleListed
 from ledger.questions.organising.present_roles import leader_title
 
-_NAMED = (
+_NAMES_SQL = (
     "select kind, says, at_position from reading.findable where code = %s"
     " and kind in ('unit', 'body', 'council', 'cluster') order by at_position"
 )
-_WORKED = "select distinct code from reading.findable where kind = 'person' and of = %s order by 1"
-_CARDS = (
+_STAFF_SQL = (
+    "select distinct code from reading.findable where kind = 'person' and of = %s order by 1"
+)
+_SCORED_SEASONS_SQL = (
     "select s.season from reading.score c join reading.season s using (season)"
     " where c.unit = %s order by s.starts_on desc"
 )
@@ -90,15 +92,16 @@ def body(ledger: Ledger, code: str) -> BodyView:
     """Return an organisation's current profile. Raises `Unknown` if none has this code."""
     _, moment = ledger.cut(None)
     with ledger.reading() as connection:
-        name_rows = connection.execute(_NAMED, (code,)).fetchall()
+        name_rows = connection.execute(_NAMES_SQL, (code,)).fetchall()
         if not name_rows:
             raise Unknown(phrase("sổ cái không có đơn vị, cơ quan mang mã {code}", code=code))
         role_streams = [
-            RoleBinding.stream_id(person) for (person,) in connection.execute(_WORKED, (code,))
+            RoleBinding.stream_id(person) for (person,) in connection.execute(_STAFF_SQL, (code,))
         ]
         clusters = memberships(connection, code)
-        seasons = [season for (season,) in connection.execute(_CARDS, (code,))]
-    history = ledger.journal.history(f"{name_rows[0][0]}/{code}")
+        seasons = [season for (season,) in connection.execute(_SCORED_SEASONS_SQL, (code,))]
+    kind = name_rows[0][0]
+    history = ledger.journal.history(f"{kind}/{code}")
     given_names = spellings(history)
     ends = (r for r in standing(history) if isinstance(r.facts, Dissolved | ClusterDissolved))
     # If the registration was voided there is no valid name, so show the last one recorded.
@@ -107,17 +110,12 @@ def body(ledger: Ledger, code: str) -> BodyView:
     return BodyView(
         as_of=cut_view(moment),
         code=code,
-        kind=name_rows[0][0],
+        kind=kind,
         names=tuple(NameGiven(name=name, position=position) for name, position in names),
         people=tuple(
             WorkedThere(
                 person=roles.code(1),
-                role=RoleListed(
-                    body=code,
-                    role=binding.what.role,
-                    from_day=binding.from_day,
-                    to_day=binding.to_day,
-                ),
+                role=RoleListed.of(binding),
             )
             for roles in ledger.states_of(RoleBinding, role_streams)
             for binding in roles.bindings
@@ -137,7 +135,7 @@ def body(ledger: Ledger, code: str) -> BodyView:
             )
             for member in clusters
         ),
-        led=_terms(ledger, {code}) if name_rows[0][0] == "cluster" else terms_led(ledger, code),
+        led=_terms(ledger, {code}) if kind == "cluster" else terms_led(ledger, code),
         seasons=tuple(seasons),
         is_void=not given_names,
         ended=next(map(event_view, ends), None),

@@ -46,21 +46,23 @@ def clause(id: str, under: str | Regulation = DEFAULT) -> ClauseTold:  # noqa: A
         regulation=rules.id,
         status=rules.status,
         source=construction.sources[entry.source] if construction and entry.source else None,
-        cited=rules.cited(id),
+        cited=rules.citation(id),
     )
 
 
-def rules_at_hand(ledger: Ledger, season: str | None = None, day: date | None = None) -> Regulation:
+def rules_for_wording(
+    ledger: Ledger, season: str | None = None, day: date | None = None
+) -> Regulation:
     """Return the regulation to use for wording: that of `season`, else that of the nearest one."""
     on = day or ledger.today()
 
     def looked_up() -> Regulation:
         state = ledger.state(Season, season) if season else None
         if state and state.starts_on:  # if it adopted no regulation, the default one applies
-            return ledger.regulations.of(state, state.within(on))
+            return ledger.regulations.for_season(state, state.clamp_date(on))
         return ledger.regulations.nearest(None, on)
 
-    return ledger.kept.cached_result(("rules at hand", season, on), looked_up)
+    return ledger.cache.cached_result(("rules at hand", season, on), looked_up)
 
 
 def rules_of_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> Regulation | None:
@@ -73,14 +75,14 @@ def rules_of_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> Regulatio
         return None
     if event.regulation:
         return ledger.regulations.by_id(event.regulation)
-    rules = rules_at_hand(ledger, day=event.on)
+    rules = rules_for_wording(ledger, day=event.on)
     return rules if rules.is_shipped else None
 
 
 def event_clause(ledger: Ledger, event: EventTold | AnyRecorded) -> str | None:
     """Return the human-readable citation of an event's clause; None if it has none to show."""
     rules = rules_of_clause(ledger, event)
-    return rules.cited(event.clause) if rules else None
+    return rules.citation(event.clause) if rules else None
 
 
 def event_clauses(ledger: Ledger, events: Collection[EventTold]) -> dict[int, str]:
@@ -98,5 +100,5 @@ def cite_refusal(ledger: Ledger, answer: LedgerError, season: str | None = None)
     if answer.regulation:
         answer.rules = ledger.regulations.by_id(answer.regulation)
     else:
-        answer.rules = rules_at_hand(ledger, season)
+        answer.rules = rules_for_wording(ledger, season)
     answer.cite(answer.rules.id, answer.rules.cite)

@@ -21,7 +21,7 @@ from ledger.questions.answer import unknown_season
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.leadership import VIET_LEADS, Leads
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.validity import ending, out_of_date
+from ledger.rulebook.validity import out_of_date, regulation_end
 
 _YEAR = re.compile(r"(?<!\d)20\d\d(?!\d)|(?<=20\d\d[-–/])\d\d(?!\d)")
 
@@ -29,12 +29,12 @@ _YEAR = re.compile(r"(?<!\d)20\d\d(?!\d)|(?<=20\d\d[-–/])\d\d(?!\d)")
 class ComingCluster(NamedTuple):
     """A cluster on the next season's first day, with its likely leaders and its present criteria.
 
-    `staying` are the roles for which nobody was introduced: this season's unit is proposed.
+    For `carried_over_roles` nobody was introduced, so this season's holder is proposed.
     """
 
     state: Cluster
     leaders: Mapping[Leads, str]
-    staying: tuple[Leads, ...]
+    carried_over_roles: tuple[Leads, ...]
     criteria: tuple[CriteriaSet, ...]
 
 
@@ -64,9 +64,9 @@ def a_year_later(text: str) -> str:
     return later if years else ""
 
 
-def opened_after(ledger: Ledger, season: str) -> Season | None:
+def next_opened_season(ledger: Ledger, season: str) -> Season | None:
     """Return the first later season of the same council and kind; None if none is opened."""
-    seasons = _kept_seasons(ledger)
+    seasons = _cached_seasons(ledger)
     if (this := seasons.get(season)) is None or this.ends_on is None:
         return None
     peers = (s for s in seasons.values() if (s.council, s.kind) == (this.council, this.kind))
@@ -74,20 +74,19 @@ def opened_after(ledger: Ledger, season: str) -> Season | None:
     return min(later, key=lambda s: s.starts_on or date.max, default=None)
 
 
-def awaits_next(ledger: Ledger, season: str) -> bool:
+def awaits_next_season(ledger: Ledger, season: str) -> bool:
     """Return whether a season has begun, and none is opened after it."""
-    this = _kept_seasons(ledger).get(season)
+    this = _cached_seasons(ledger).get(season)
     has_begun = this is not None and this.starts_on is not None and this.starts_on <= ledger.today()
-    return has_begun and opened_after(ledger, season) is None
+    return has_begun and next_opened_season(ledger, season) is None
 
 
-def days_after(this: Season) -> tuple[date, date]:
+def next_season_days(this: Season) -> tuple[date, date]:
     """Return the default first and last day of the season that follows `this`."""
     after = (this.ends_on or date.min) + ONE_DAY
     anniversary = years_later(this.starts_on or date.min, 1)
-    return max(after, anniversary) if this.kind == "SCHOOL" else after, years_later(
-        after, 1
-    ) - ONE_DAY
+    first_day = max(after, anniversary) if this.kind == "SCHOOL" else after
+    return first_day, years_later(after, 1) - ONE_DAY
 
 
 def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) -> ComingSeason:
@@ -96,7 +95,7 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     this = seasons.get(season)
     if this is None or this.starts_on is None or this.ends_on is None:
         raise unknown_season(ledger, season)
-    usual, last = days_after(this)
+    usual, last = next_season_days(this)
     first = starts_on or usual
     school = this.kind == "SCHOOL"
     likely = a_year_later(season) or str(first.year)
@@ -109,8 +108,12 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     plain = f"Năm học {first.year}-{last.year}" if school else f"Năm thi đua {last.year}"
 
     clusters = [*ledger.states(Cluster).values()]
-    own_clusters = {c.code(1): c for c in clusters if c.council == this.council and c.stood(first)}
-    cluster_of = {unit: c.code(1) for c in clusters for unit in c.roster(first)}
+    own_clusters = {
+        cluster.code(1): cluster
+        for cluster in clusters
+        if cluster.council == this.council and cluster.existed_on(first)
+    }
+    cluster_of = {unit: cluster.code(1) for cluster in clusters for unit in cluster.roster(first)}
     units = ledger.states(Unit).values()
     existing = sorted(unit.code(1) for unit in units if unit.exists(first))
     members = {
@@ -122,15 +125,17 @@ def coming_season(ledger: Ledger, season: str, starts_on: date | None = None) ->
     coming = {}
     for cluster, state in sorted(own_clusters.items()):
         leaders, staying = _leaders(state, this, code, first)
-        criteria = tuple(table for table in sets if table.latest and table.code(2) == cluster)
+        criteria = tuple(
+            table for table in sets if table.latest_version and table.code(2) == cluster
+        )
         coming[cluster] = ComingCluster(state, leaders, staying, criteria)
     regulation = _regulation(ledger, this, first)
     name = a_year_later(this.name) or plain
     return ComingSeason(code, name, first, last, this.ends_on, regulation, coming, members)
 
 
-def _kept_seasons(ledger: Ledger) -> dict[str, Season]:
-    return ledger.kept.cached_result("all seasons", lambda: _seasons(ledger))
+def _cached_seasons(ledger: Ledger) -> dict[str, Season]:
+    return ledger.cache.cached_result("all seasons", lambda: _seasons(ledger))
 
 
 def _seasons(ledger: Ledger) -> dict[str, Season]:
@@ -161,7 +166,7 @@ def _leaders(
             leaders[role] = unit
     staying: list[Leads] = []
     for role in VIET_LEADS:
-        unit = cluster.holder(role, this.within(first), season)
+        unit = cluster.holder(role, this.clamp_date(first), season)
         if role not in leaders and unit and unit in members and unit not in leaders.values():
             leaders[role] = unit
             staying.append(role)
@@ -187,7 +192,7 @@ def _successor(ledger: Ledger, rules: Regulation, council: str) -> Regulation | 
     for state in reversed(ledger.regulations.issued_regulations()):
         if state.issued and state.issued.replaces == rules.id and state.council in {None, council}:
             return ledger.regulations.by_id(state.code(1))
-    expiry = ending(rules)
+    expiry = regulation_end(rules)
     return ledger.regulations.by_id(expiry.instead) if expiry and expiry.instead else None
 
 
@@ -205,7 +210,7 @@ def regulation_remarks(
         yield late.words()
 
 
-def first_year(first: date) -> dict[str, str]:
+def first_season_defaults(first: date) -> dict[str, str]:
     """Return form values for a one-year season from `first`; a school year unless on 1 January."""
     last = date(first.year + 1, first.month, 1) + timedelta(days=first.day - 2)
     one_year = first.year == last.year

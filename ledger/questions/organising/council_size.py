@@ -22,9 +22,9 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet_day
 from ledger.questions.organising.season_streams import season_of
-from ledger.rulebook.quorum import COLLECTIVE, share_missed, too_few
+from ledger.rulebook.quorum import QUORUM_CLAUSE, describe_missed_quorum, share_missed
 
-_in_time = attrgetter("on", "event.order")
+_chronological = attrgetter("on", "event.order")
 
 
 class HeadCount(NamedTuple):
@@ -37,7 +37,7 @@ class HeadCount(NamedTuple):
     """None if a ballot does not say."""
 
     @property
-    def is_roll(self) -> bool:
+    def is_roll_call(self) -> bool:
         """Whether it is a session's roll call."""
         return type(self.event.facts) is MeetingHeld
 
@@ -61,7 +61,7 @@ def head_count(event: AnyRecorded) -> HeadCount | None:
     if kind in {CouncilBallotRecorded, CouncilDecisionIssued} and facts.ballot:
         # These record votes, not attendance. If they cite a session, assume full attendance here,
         # so that the session's roll call decides the quorum.
-        came = facts.ballot.members if facts.meeting else facts.ballot.most_votes
+        came = facts.ballot.members if facts.meeting else facts.ballot.max_possible_votes
         return HeadCount(
             event, event.on, facts.ballot.members, came - (facts.ballot.in_writing or 0)
         )
@@ -71,7 +71,7 @@ def head_count(event: AnyRecorded) -> HeadCount | None:
 def council_size(reckoning: Reckoning, season: str, on: date) -> int | None:
     """Return how many members the council has on a day; None if nothing says so."""
     counts = _counts(reckoning, season)
-    rolls = [count for count in counts if count.is_roll and count.on <= on]
+    rolls = [count for count in counts if count.is_roll_call and count.on <= on]
     baseline = _baseline_count(
         rolls, _rolls_of_other_seasons(reckoning, season, counts), _first_count(counts), on
     )
@@ -81,9 +81,8 @@ def council_size(reckoning: Reckoning, season: str, on: date) -> int | None:
 @reckoned
 def count_faults(reckoning: Reckoning, season: str) -> tuple[CountFault, ...]:
     """Return what is wrong with the season's sessions and ballots, replaced ones too."""
-    return (
-        tuple(_faults(reckoning, season, counts)) if (counts := _counts(reckoning, season)) else ()
-    )
+    counts = _counts(reckoning, season)
+    return tuple(_faults(reckoning, season, counts)) if counts else ()
 
 
 def faults_of_count(reckoning: Reckoning, event: AnyRecorded) -> list[CountFault]:
@@ -96,11 +95,8 @@ def ballot_notes(reckoning: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
     """Return what must be said beside a ballot's result: its faults, and the ballots before it."""
     notes = [fault.says for fault in faults_of_count(reckoning, ballot)]
     for event in standing(reckoning.histories([ballot.stream])[ballot.stream]):
-        if (
-            event.subject == ballot.subject
-            and event.order < ballot.order
-            and (count := head_count(event))
-        ):
+        is_earlier_ballot = event.subject == ballot.subject and event.order < ballot.order
+        if is_earlier_ballot and (count := head_count(event)):
             votes = (
                 event.facts.in_favour if Award.owns(event.stream) else event.facts.ballot.votes_for
             )
@@ -113,26 +109,26 @@ def ballot_notes(reckoning: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
 
 
 def _faults(reckoning: Reckoning, season: str, counts: Sequence[HeadCount]) -> Iterator[CountFault]:
-    sessions = {c.event.stream: c for c in counts if c.is_roll}
+    sessions = {c.event.stream: c for c in counts if c.is_roll_call}
     earlier_rolls = _rolls_of_other_seasons(reckoning, season, counts)
     first = _first_count(counts)
     for count in counts:
         event = count.event
         rules = reckoning.regulations.by_id(event.regulation)
         prefix = "BALLOT" if Award.owns(event.stream) else "COUNCIL"
-        clause = rules.council.clause if rules.council else rules.cite(COLLECTIVE)
+        clause = rules.council.clause if rules.council else rules.cite(QUORUM_CLAUSE)
         session = sessions.get(vars(event.facts).get("meeting", ""), count)
         rolls = [c for c in sessions.values() if c.on <= session.on]
-        if session.is_roll:
-            rolls = [c for c in rolls if _in_time(c) <= _in_time(session)]
+        if session.is_roll_call:
+            rolls = [c for c in rolls if _chronological(c) <= _chronological(session)]
         baseline = _baseline_count(rolls, earlier_rolls, first, session.on)
-        if baseline is count and count.is_roll and not event.facts.appointment:
+        if baseline is count and count.is_roll_call and not event.facts.appointment:
             # Without an appointment, a roll call cannot be its own baseline: use earlier counts.
             baseline = _baseline_count((), earlier_rolls, first, session.on)
         if baseline and baseline.members != count.members:
             says = phrase(
                 "Hội đồng có {members} thành viên theo điểm danh ngày {day}, nhưng lần này ghi "
-                "{stated}" if baseline.is_roll
+                "{stated}" if baseline.is_roll_call
                 else "Hội đồng có {members} thành viên theo lần bỏ phiếu ngày {day}, nhưng lần này "
                 "ghi {stated}",
                 members=baseline.members, day=baseline.on, stated=count.members,
@@ -146,8 +142,10 @@ def _faults(reckoning: Reckoning, season: str, counts: Sequence[HeadCount]) -> I
             if share := share_missed(tally.present, tally.members, rules, council=True):
                 says = phrase(
                     "Hội đồng có mặt {present} trên {members}, {too_few}",
-                    present=tally.present, members=tally.members, too_few=too_few(share),
-                )  # fmt: skip
+                    present=tally.present,
+                    members=tally.members,
+                    too_few=describe_missed_quorum(share),
+                )
                 yield CountFault(f"{prefix}_NO_QUORUM", clause, says, (event.position,))
                 break
 
@@ -163,9 +161,9 @@ def _baseline_count(
     `rolls` are the season's roll calls up to that day; `earlier_rolls` are from other seasons.
     """
     return (
-        max((c for c in rolls if c.event.facts.appointment), key=_in_time, default=None)
+        max((c for c in rolls if c.event.facts.appointment), key=_chronological, default=None)
         or next(iter(rolls), None)
-        or max((c for c in earlier_rolls if c.on <= on), key=_in_time, default=None)
+        or max((c for c in earlier_rolls if c.on <= on), key=_chronological, default=None)
         or first
     )
 
@@ -173,7 +171,7 @@ def _baseline_count(
 def _first_count(counts: Sequence[HeadCount]) -> HeadCount | None:
     """Return the first count dated before any roll call that cites an appointment, or None."""
     first_change = min(
-        (c.on for c in counts if c.is_roll and c.event.facts.appointment), default=date.max
+        (c.on for c in counts if c.is_roll_call and c.event.facts.appointment), default=date.max
     )
     return next((c for c in counts if c.on < first_change), None)
 

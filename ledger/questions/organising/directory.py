@@ -9,24 +9,30 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from datetime import date
 from functools import cached_property, partial
+from typing import Self
 
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.council import Council
 from ledger.aggregates.meeting import Meeting
-from ledger.aggregates.meeting.terms import member_called
-from ledger.aggregates.role_binding import ALSO_OF_UNITS, LEADS, Held, RoleBinding
+from ledger.aggregates.meeting.terms import anonymous_member_label
+from ledger.aggregates.role_binding import (
+    LEADER_ROLES,
+    OFFICE_ROLES_OPEN_TO_UNITS,
+    HeldRole,
+    RoleBinding,
+)
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.journal import Cut
-from ledger.journal.reads import all_under, note
+from ledger.journal.read_tracing import all_streams_under, note_reads
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import CITY, PASS_IN_USE, Actor, Role
 from ledger.kernel.values import Value, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.directory import all_names, names
 from ledger.questions.answer import Answer, Moment, cut_view, no_season
-from ledger.rulebook.binding import Names
+from ledger.rulebook.binding import Binding, NameHistory
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import status_on
 
@@ -68,7 +74,7 @@ def directory(ledger: Ledger) -> Directory:
     """Return every season with its present clusters."""
     _, moment = ledger.cut(None)
     ask = partial(_list_seasons, ledger)
-    seasons = ledger.kept.cached_result("directory", ask, at=moment.position)
+    seasons = ledger.cache.cached_result("directory", ask, at=moment.position)
     return Directory(as_of=cut_view(moment), seasons=seasons)
 
 
@@ -90,7 +96,9 @@ def _list_seasons(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed
             " group by s.season, c.cluster, c.name, c.kind order by c.cluster",
             (only,),
         ).fetchall()
-    ends = {row[0]: row[4] for row in seasons}
+    fields = ("season", "name", "kind", "starts_on", "ends_on", "council", "regulation", "closed")
+    season_rows = [dict(zip(fields, row, strict=True)) for row in seasons]
+    ends = {row["season"]: row["ends_on"] for row in season_rows}
     states = _clusters(ledger, {row[1] for row in clusters})
     by_season: dict[str, list[ClusterListed]] = {}
     for season, cluster, name, kind, members in clusters:
@@ -104,17 +112,12 @@ def _list_seasons(ledger: Ledger, only: str | None = None) -> tuple[SeasonListed
             deputy=state.holder("DEPUTY", ends[season], season),
         )
         by_season.setdefault(season, []).append(listing)
-    fields = ("season", "name", "kind", "starts_on", "ends_on", "council", "regulation", "closed")
-    return tuple(
-        SeasonListed.model_validate(
-            {
-                **dict(zip(fields, row, strict=True)),
-                "regulation_status": _status(ledger, row[6], row[5], row[4]) if row[6] else None,
-                "clusters": by_season.get(row[0], ()),
-            }
-        )
-        for row in seasons
-    )
+    for row in season_rows:
+        row["clusters"] = by_season.get(row["season"], ())
+        row["regulation_status"] = None
+        if regulation := row["regulation"]:
+            row["regulation_status"] = _status(ledger, regulation, row["council"], row["ends_on"])
+    return tuple(map(SeasonListed.model_validate, season_rows))
 
 
 def season_listed(ledger: Ledger, season: str) -> SeasonListed:
@@ -125,7 +128,7 @@ def season_listed(ledger: Ledger, season: str) -> SeasonListed:
     return seasons[0]
 
 
-def season_called(ledger: Ledger, season: str) -> str:
+def season_name_for_documents(ledger: Ledger, season: str) -> str:
     """Return a season's name for documents, such as «năm 2026» or «năm học 2026-2027»."""
     return season_in_words(ledger, season_listed(ledger, season).season)
 
@@ -133,23 +136,25 @@ def season_called(ledger: Ledger, season: str) -> str:
 def season_in_words(ledger: Ledger, season: str, word: str = "năm") -> str:
     """Return `word`, such as «Năm thi đua», followed by the season's code or its years.
 
-    The years are used under an office's own regulation, for a school year or a code without a
-    digit.
+    The years replace the code if the season is a school year or its code has no digit, but only
+    under a regulation that an office issued, not one shipped with the program.
     """
 
-    def by_years() -> dict[str, tuple[bool, str]]:
+    def load_years() -> dict[str, tuple[bool, str]]:
         rows = ledger.rows(
             "select season, regulation, kind = 'SCHOOL', starts_on, ends_on from reading.season"
             " where (kind = 'SCHOOL' or season !~ '[0-9]') and starts_on is not null"
         )
         return {
-            code: (school, f"{first.year}-{last.year}" if school else _years(first, last))
-            for code, regulation_id, school, first, last in rows
+            code: (is_school, f"{first.year}-{last.year}" if is_school else _years(first, last))
+            for code, regulation_id, is_school, first, last in rows
             if not ledger.regulations.by_id(regulation_id).is_shipped
         }
 
-    school, years = ledger.kept.cached_result("years", by_years).get(season, (False, season))
-    return f"{word.partition(' ')[0]} học {years}" if school else f"{word} {years}"
+    is_school, years = ledger.cache.cached_result("years", load_years).get(season, (False, season))
+    if is_school:
+        return f"{word.partition(' ')[0]} học {years}"  # «năm» ("year") + «học»: "school year"
+    return f"{word} {years}"
 
 
 def _years(first: date, last: date) -> str:
@@ -197,24 +202,23 @@ class MeetingNames:
         """Take the ledger and the point in time; None is now."""
         self.ledger = ledger
         self._until = until
-        self._held: dict[str, list[tuple[date, str]]] = {}
-        note(
-            [all_under(Meeting.stream_prefix())]
-        )  # declare the cache dependency now: reads are lazy
+        self._meetings_by_code: dict[str, list[tuple[date, str]]] = {}
+        # Declare the cache dependency now: reads are lazy.
+        note_reads([all_streams_under(Meeting.stream_prefix())])
 
     def on(self, code: str, day: date | None) -> str | None:
         """Return the name of the last meeting with this code up to a day; None if none was held.
 
         Clusters use the same code again in another year.
         """
-        if code not in self._held:
+        if code not in self._meetings_by_code:
             states = self.ledger.states_of(Meeting, self._streams[code], self._until)
-            self._held[code] = sorted(
-                (meeting.held_on, f"{meeting.kind.gathering} ngày {viet_day(meeting.held_on)}")
+            self._meetings_by_code[code] = sorted(
+                (meeting.held_on, f"{meeting.kind.viet_noun} ngày {viet_day(meeting.held_on)}")
                 for meeting in states
                 if meeting.held_on and meeting.kind
             )
-        meetings = self._held[code]
+        meetings = self._meetings_by_code[code]
         return next((name for on, name in reversed(meetings) if day is None or on <= day), None)
 
     @cached_property
@@ -246,41 +250,43 @@ class NamesView(dict[str, str]):
     def __init__(
         self,
         names: Mapping[str, str],
-        borne: dict[str, Names],
+        borne: dict[str, NameHistory],
         meetings: MeetingNames | None = None,
     ) -> None:
         """Take the default names, each code's name history (`borne`), and meeting names."""
         super().__init__(names)
-        self.borne = borne
+        self.name_histories = borne
         self.meetings = meetings
 
     def on(self, code: str, day: date) -> str:
         """Return the name that a code had on a day; the code itself if it has none."""
-        names = self.borne.get(code)
+        names = self.name_histories.get(code)
         return names.on(day) if names else self.get(code, code)
 
-    def within(self, text: str, day: date | None = None, keep: Iterable[str] = ()) -> str:
+    def replace_codes(self, text: str, day: date | None = None, keep: Iterable[str] = ()) -> str:
         """Return a sentence with names in place of codes.
 
         `keep` are parts that stay as they are written, such as the names of documents.
 
         >>> names = NamesView({"PA": "UBND phường Mẫu A"}, {})
-        >>> names.within("PA vắng họp, theo Giấy mời 3/GM-PA")
+        >>> names.replace_codes("PA vắng họp, theo Giấy mời 3/GM-PA")
         'UBND phường Mẫu A vắng họp, theo Giấy mời 3/GM-PA'
-        >>> NamesView({"HD": "Hội đồng TĐKT xã Mẫu"}, {}).within("thuộc Hội đồng HD")
+        >>> NamesView({"HD": "Hội đồng TĐKT xã Mẫu"}, {}).replace_codes("thuộc Hội đồng HD")
         'thuộc Hội đồng TĐKT xã Mẫu'
         """
         verbatim = [part for part in keep if part]
         parts = re.split(f"({'|'.join(map(re.escape, verbatim))})", text) if verbatim else [text]
-        return "".join(part if part in verbatim else self._all_named(part, day) for part in parts)
+        return "".join(
+            part if part in verbatim else self._replace_all_codes(part, day) for part in parts
+        )
 
-    def _all_named(self, text: str, day: date | None) -> str:
+    def _replace_all_codes(self, text: str, day: date | None) -> str:
         if TOTAL_LINE in text:
             text = _TOTAL.sub("tổng điểm", text)
         pieces = _CODE.split(_MEETING.sub(lambda match: self._meeting_name(match, day), text))
         # `split` puts the captured words, the possible codes, at the odd indexes.
         pieces[1::2] = [
-            self._name_of(word, day) if word in self else member_called(word) or word
+            self._name_of(word, day) if word in self else anonymous_member_label(word) or word
             for word in pieces[1::2]
         ]
         return "".join(pieces).replace("Hội đồng Hội đồng", "Hội đồng")
@@ -305,15 +311,15 @@ def names_over_time(ledger: Ledger, as_of: Moment, valid_on: date | None) -> Nam
         with ledger.glancing() as connection:
             return NamesView(*all_names(connection), MeetingNames(ledger, None))
     cut, _ = ledger.cut(as_of, valid_on)
-    streams = [s for kind in _NAMED for s in ledger.journal.streams(f"{kind}/", cut)]
+    streams = [s for kind in _NAMED_AGGREGATES for s in ledger.journal.streams(f"{kind}/", cut)]
     view = NamesView({}, {}, MeetingNames(ledger, cut))
-    for stream, history in ledger.journal.each(streams, cut):
+    for stream, history in ledger.journal.iter_histories(streams, cut):
         kind, _, code = stream.partition("/")
-        state = _NAMED[kind].folded(stream, history)
+        state = _NAMED_AGGREGATES[kind].folded(stream, history)
         if isinstance(state, Council):
             view[code] = state.name
         else:
-            view[code], view.borne[code] = state.names.last, state.names
+            view[code], view.name_histories[code] = state.names.last, state.names
     return view
 
 
@@ -330,23 +336,25 @@ def names_in_season(
     `known` is the season's state at that point, if the caller has already loaded it.
     """
     if as_of is None and valid_on is None:
-        return ledger.kept.cached_result(
+        return ledger.cache.cached_result(
             ("names", season),
-            lambda: _in_season(ledger, season, None, None, known),
+            lambda: _load_season_names(ledger, season, None, None, known),
         )
-    return _in_season(ledger, season, as_of, valid_on, known)
+    return _load_season_names(ledger, season, as_of, valid_on, known)
 
 
-def _in_season(
+def _load_season_names(
     ledger: Ledger, season: str, as_of: Moment, valid_on: date | None, season_state: Season | None
 ) -> NamesView:
     view = names_over_time(ledger, as_of, valid_on)
     year = season_state or _season(ledger, season, as_of)
-    note([year.stream])  # declare the cache dependency, in case the caller loaded the season
+    note_reads([year.stream])  # declare the cache dependency, in case the caller loaded the season
     if year.ends_on is None:
         return view
     day = min(year.ends_on, valid_on or year.ends_on)
-    return NamesView({code: view.on(code, day) for code in view}, view.borne, view.meetings)
+    return NamesView(
+        {code: view.on(code, day) for code in view}, view.name_histories, view.meetings
+    )
 
 
 def _season(ledger: Ledger, season: str, as_of: Moment) -> Season:
@@ -354,7 +362,7 @@ def _season(ledger: Ledger, season: str, as_of: Moment) -> Season:
     return ledger.state(Season, season, until=until)
 
 
-_NAMED: Mapping[str, type[Unit | Cluster | Body | Council]] = {
+_NAMED_AGGREGATES: Mapping[str, type[Unit | Cluster | Body | Council]] = {
     "unit": Unit, "cluster": Cluster, "body": Body, "council": Council,
 }  # fmt: skip
 
@@ -366,6 +374,17 @@ class RoleListed(Value):
     role: Role
     from_day: date
     to_day: date | None = None
+
+    @classmethod
+    def of(cls, binding: Binding[HeldRole]) -> Self:
+        """Return the role that a binding gives."""
+        held_role = binding.what
+        return cls(
+            body=held_role.body,
+            role=held_role.role,
+            from_day=binding.from_day,
+            to_day=binding.to_day,
+        )
 
 
 class PersonListed(Value):
@@ -380,15 +399,7 @@ def people(ledger: Ledger) -> tuple[PersonListed, ...]:
     return tuple(
         PersonListed(
             person=person,
-            roles=tuple(
-                RoleListed(
-                    body=binding.what.body,
-                    role=binding.what.role,
-                    from_day=binding.from_day,
-                    to_day=binding.to_day,
-                )
-                for binding in roles.bindings
-            ),
+            roles=tuple(RoleListed.of(binding) for binding in roles.bindings),
         )
         for person, roles in ledger.states(RoleBinding).items()
     )
@@ -410,7 +421,7 @@ def unit_names(ledger: Ledger) -> dict[str, str]:
 
 
 def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, str]:
-    """Return the names of the bodies of some kinds, and of units that are such, by their codes."""
+    """Return the names, by code, of the bodies of some kinds and of units that double as such."""
     with ledger.reading() as connection:
         rows = connection.execute(
             "select body, name from reading.body where kind = any(%s) order by body",
@@ -420,7 +431,10 @@ def bodies_of_kinds(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, st
 
 
 def body_above(ledger: Ledger) -> str:
-    """Return the code of the authority above the councils, on whose behalf clusters are changed."""
+    """Return the code of the authority above the councils, on whose behalf clusters change.
+
+    It is the only registered body of kind CITY; with none or several, it is the constant `CITY`.
+    """
     above = bodies_of_kinds(ledger, [BodyKind.CITY])
     return next(iter(above)) if len(above) == 1 else CITY
 
@@ -430,7 +444,7 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
 
     A unit does so if somebody was ever given that office's role at it.
     """
-    roles = {role for role in ALSO_OF_UNITS if role.value in kinds}
+    roles = {role for role in OFFICE_ROLES_OPEN_TO_UNITS if role.value in kinds}
     persons = ledger.remembered("people", lambda: people(ledger)) if roles else ()
     places = {r.body for person in persons for r in person.roles if r.role in roles}
     if not places:
@@ -445,17 +459,17 @@ def units_as_offices(ledger: Ledger, kinds: Collection[BodyKind]) -> dict[str, s
 def roles_of(ledger: Ledger, person: str) -> RoleBinding:
     """Return every role that a person was ever given."""
     key = RoleBinding.stream_id(person)
-    return ledger.kept.cached_result(key, lambda: ledger.state(RoleBinding, person))
+    return ledger.cache.cached_result(key, lambda: ledger.state(RoleBinding, person))
 
 
-def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[Held, ...]:
-    """Return a person's roles on a day; under an acting pass, only the role that it is for."""
-    roles = roles_of(ledger, person).held(on)
+def usable_roles(ledger: Ledger, person: str, on: date) -> tuple[HeldRole, ...]:
+    """Return a person's roles on a day; if the request uses a pass, only that pass's role."""
+    roles = roles_of(ledger, person).roles_on(on)
     if (acting_pass := PASS_IN_USE.get()) is None:
         return roles
-    pass_role = Held(
+    pass_role = HeldRole(
         acting_pass.actor.body,
-        Role.MEMBER if acting_pass.actor.role in LEADS else acting_pass.actor.role,
+        Role.MEMBER if acting_pass.actor.role in LEADER_ROLES else acting_pass.actor.role,
     )
     return (pass_role,) if pass_role in roles else ()
 

@@ -10,19 +10,24 @@ from collections.abc import Iterable, Mapping, Sequence
 from unicodedata import combining, normalize
 
 from ledger.kernel import patterns as re
-from ledger.kernel.values import fold_marks, printed_number
+from ledger.kernel.values import fold_accents, printed_number
 
-_KIND = 3
+_MAX_KIND_LENGTH = 3
 """The maximum length of the abbreviation for a kind of document, such as QĐ or TTr."""
-_LINES = 2
+_MIN_INITIALS = 2
+_ISSUER_LINES = 2
 """How many lines at the top of a letterhead name the issuer and its parent organisation."""
-_SHORT = {"ubnd": "ủy ban nhân dân", "hđnd": "hội đồng nhân dân", "tđkt": "thi đua khen thưởng"}
+_ABBREVIATIONS = {
+    "ubnd": "ủy ban nhân dân",
+    "hđnd": "hội đồng nhân dân",
+    "tđkt": "thi đua khen thưởng",
+}
 
 
 def issuer_name(issuer: str, names: Iterable[str], letterhead: Sequence[str] = ()) -> str:
     """Return the ledger's name of the body that a letterhead names; else the issuer as printed.
 
-    The name may go on with the place of the body above it in the letterhead.
+    A name also matches as the issuer followed by the last words (the place) of its parent body.
 
     >>> names = ("UBND xã Mẫu Thành", "Hội đồng Thi đua - Khen thưởng xã Mẫu Thành")
     >>> [issuer_name(f"UỶ BAN NHÂN DÂN XÃ MẪU {end}", names) for end in ("THÀNH", "THẠNH")]
@@ -32,7 +37,7 @@ def issuer_name(issuer: str, names: Iterable[str], letterhead: Sequence[str] = (
     ['Hội đồng Thi đua - Khen thưởng xã Mẫu Thành', 'HỘI ĐỒNG TĐKT']
     """
     issuer_words = _spelling(issuer)
-    above = (_spelling(line.removesuffix(issuer)) for line in letterhead[:_LINES])
+    above = (_spelling(line.removesuffix(issuer)) for line in letterhead[:_ISSUER_LINES])
     places = (words[n:] for words in above for n in range(len(words)))
     spellings = (
         {issuer_words, *(issuer_words + place for place in places)} if issuer_words else set()
@@ -47,7 +52,7 @@ def is_namesake(issuer: str, name: str) -> bool:
     >>> [is_namesake(one, "UBND quận Mẫu") for one in ("UBND QUẬN MINH", "UBND QUẬN MẪU", "UBND")]
     [True, False, False]
     """
-    words, other = (fold_marks(" ".join(_spelling(text))).split() for text in (issuer, name))
+    words, other = (fold_accents(" ".join(_spelling(text))).split() for text in (issuer, name))
     return words != other and [word[0] for word in words] == [word[0] for word in other]
 
 
@@ -57,7 +62,7 @@ def _spelling(name: str) -> tuple[str, ...]:
     Diacritics move to the end of each word, so that «ủy» and «uỷ» compare equal.
     """
     words = re.findall(r"\w+", normalize("NFC", name).casefold())
-    full_name = normalize("NFD", " ".join(_SHORT.get(word, word) for word in words))
+    full_name = normalize("NFD", " ".join(_ABBREVIATIONS.get(word, word) for word in words))
     return tuple("".join(sorted(word, key=combining)) for word in full_name.split())
 
 
@@ -74,7 +79,9 @@ def issuer_initials(line: str, letterhead: str | None = None) -> str:
     ['HDTDKT', 'UBNDTM', 'UBNDTM']
     """
     symbol = printed_number(line).get("symbol", "")
-    short = next((part for n, part in enumerate(_words(symbol)) if n or len(part) > _KIND), "")
+    short = next(
+        (part for n, part in enumerate(_words(symbol)) if n or len(part) > _MAX_KIND_LENGTH), ""
+    )
     from_letterhead = _initials(letterhead or "")
     return from_letterhead if from_letterhead.startswith(short) else short
 
@@ -86,20 +93,21 @@ def issuer_among(initials: str, names: Mapping[str, str]) -> str | None:
     >>> [issuer_among(read, names) for read in ("HDTDKT", "UBND", "HDND", "UBNDTM")]
     ['HD', 'UB', None, None]
     """
-    fitting = [
-        code
-        for code, name in names.items()
-        if initials[1:]
-        and (letters := _initials(name))[1:]
-        and letters[: len(initials)] == initials[: len(letters)]
-    ]
+    if len(initials) < _MIN_INITIALS:
+        return None
+    fitting = []
+    for code, name in names.items():
+        letters = _initials(name)
+        shares_prefix = letters.startswith(initials) or initials.startswith(letters)
+        if len(letters) >= _MIN_INITIALS and shares_prefix:
+            fitting.append(code)
     return fitting[0] if len(fitting) == 1 else None
 
 
 def _initials(name: str) -> str:
-    """Return the first letter of each word, and the whole of an abbreviation such as UBND."""
+    """Return each word's first letter; UBND and words without a vowel are kept whole."""
     return "".join(w if w == "UBND" or not re.search("[AEIOUY]", w) else w[0] for w in _words(name))
 
 
 def _words(text: str) -> list[str]:
-    return re.findall("[A-Z]+", fold_marks(text).upper())
+    return re.findall("[A-Z]+", fold_accents(text).upper())

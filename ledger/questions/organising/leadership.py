@@ -1,7 +1,10 @@
 """Query: who led a cluster and when, with rotation, vacancies and delegations.
 
-A.I.2 asks for rotation but does not define it. A unit that leads twice in a row is never refused,
-but always shown (R-02). Days without a Head or Deputy are shown too, whatever the reason.
+A cluster is a group of competing units, of which one is its Head and one its Deputy for a season.
+The regulation (clause A.I.2) asks for rotation but does not define it. A unit that leads twice in a
+row is never refused, but always shown (R-02). Days without a Head or Deputy are shown too, whatever
+the reason. The results' fields `assigned`, `introduced`, `granted` and `ended` are event positions.
+A `Binding` is a value (`what`) that holds from one day to another.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -24,7 +27,7 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import ONE_DAY, VIETNAM, DocumentRef, Value, viet_day
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, not_found
-from ledger.rulebook.binding import Binding, Names
+from ledger.rulebook.binding import Binding, NameHistory
 from ledger.rulebook.leadership import Leader, Leads
 
 ROLES: tuple[Leads, ...] = ("HEAD", "DEPUTY")
@@ -109,7 +112,7 @@ def leadership(
     state = Cluster.folded(stream, history)
     if state.from_day is None:
         raise not_found(ledger, stream, cut, f"không có cụm, khối {cluster}", f"cluster {cluster}")
-    events = standing(history)
+    events = standing(history)  # without voided events
     names = _names(ledger, state, cut)
     last = valid_on or moment.recorded_at.astimezone(VIETNAM).date()
     return ClusterLeadership(
@@ -123,7 +126,9 @@ def leadership(
     )
 
 
-def _terms(state: Cluster, events: Sequence[AnyRecorded], names: dict[str, Names]) -> list[Term]:
+def _terms(
+    state: Cluster, events: Sequence[AnyRecorded], names: dict[str, NameHistory]
+) -> list[Term]:
     """Return the terms, Heads first, each role by first day."""
     assignments = [r for r in events if isinstance(r.facts, LeadershipAssigned)]
     rows = list(zip(state.leadership.terms, assignments, strict=True))
@@ -146,7 +151,7 @@ def _term(
     term: Binding[Leader],
     assignment: AnyRecorded,
     events: Sequence[AnyRecorded],
-    names: Names,
+    names: NameHistory,
     *,
     is_repeat: bool,
 ) -> Term:
@@ -251,7 +256,7 @@ def _stretches(state: Cluster, first: date, end: date) -> list[tuple[date, date]
 
 
 def _delegations(
-    state: Cluster, counting: Sequence[AnyRecorded], names: dict[str, Names]
+    state: Cluster, counting: Sequence[AnyRecorded], names: dict[str, NameHistory]
 ) -> Iterator[ActingTold]:
     """Return the delegations in the order in which they were granted."""
     grants = [event for event in counting if isinstance(event.facts, DelegationGranted)]
@@ -291,15 +296,15 @@ def _seasons(ledger: Ledger, state: Cluster, cut: Cut) -> list[Season]:
     return sorted(of_council, key=lambda s: (s.starts_on or date.min, s.stream))
 
 
-def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, Names]:
+def _names(ledger: Ledger, state: Cluster, cut: Cut) -> dict[str, NameHistory]:
     """Return the names of all units that ever led the cluster or had a delegation, by code."""
     units = {t.what.unit for t in state.leadership.terms}
     units |= {u for d in state.delegations.rows for u in (d.what.head, d.what.deputy)}
     states = ledger.states_of(Unit, [Unit.stream_id(u) for u in sorted(units)], cut)
-    return {u.code(1): u.names or Names().borne(u.code(1), date.min) for u in states}
+    return {u.code(1): u.names or NameHistory().with_name(u.code(1), date.min) for u in states}
 
 
-def term_ahead(ledger: Ledger, actor: Actor, place: Mapping[str, str]) -> str:
+def future_term_note(ledger: Ledger, actor: Actor, place: Mapping[str, str]) -> str:
     """Return a Vietnamese suffix that says when the actor's future term begins; empty if none.
 
     `place` gives the cluster and the season.

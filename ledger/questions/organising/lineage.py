@@ -18,7 +18,7 @@ from ledger.kernel.events import standing
 from ledger.kernel.values import ONE_DAY, DocumentRef, Value
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, not_found
-from ledger.questions.organising.still_open import StillOpen, standing_open
+from ledger.questions.organising.still_open import StillOpen, items_still_open
 
 
 class NameBorne(Value):
@@ -38,6 +38,8 @@ class OrganisationTold(Value):
     open: tuple[StillOpen, ...] = ()
 
 
+# One edge of the lineage. `part` names what was transferred, if not everything. `to_day` is the
+# last day before the transfer, and `from_day` the first day after it.
 class LineageStep(Value):
     """What went from one to another by a reorganisation; both named as on its days.
 
@@ -68,7 +70,7 @@ class Lineage(Answer):
 
 
 @dataclass
-class _Arrow:
+class _Succession:
     """An edge from a predecessor to a successor, merged from the events of both."""
 
     part: str | None
@@ -76,7 +78,7 @@ class _Arrow:
     positions: list[int] = field(default_factory=list)
 
 
-Arrows = Mapping[tuple[str, str, date], _Arrow]
+Successions = Mapping[tuple[str, str, date], _Succession]
 """Edges by (predecessor, successor, the last day before the transfer)."""
 
 
@@ -119,7 +121,7 @@ def _lineage(
     organisations = [states[c] for c in codes]
     last_days = {o.code(1): o.to_day for o in organisations if o.to_day is not None}
     still: dict[str, list[StillOpen]] = {}
-    for owner, open_matter in standing_open(ledger, organisations, last_days, cut):
+    for owner, open_matter in items_still_open(ledger, organisations, last_days, cut):
         still.setdefault(owner, []).append(open_matter)
     return Lineage(
         as_of=cut_view(moment),
@@ -137,29 +139,29 @@ def _lineage(
 
 def _succession_graph(
     ledger: Ledger, kind: type[Unit | Body], cut: Cut
-) -> tuple[Mapping[str, Organisation], Arrows]:
-    """Return all units and bodies known by then, and all successions between them."""
+) -> tuple[Mapping[str, Organisation], Successions]:
+    """Return all organisations of `kind` known by `cut`, and the successions among them."""
     states: dict[str, Organisation] = {}
-    arrows: dict[tuple[str, str, date], _Arrow] = {}
+    arrows: dict[tuple[str, str, date], _Succession] = {}
     streams = ledger.journal.streams(
         Unit.stream_prefix() if kind is Unit else Body.stream_prefix(), cut
     )
-    for stream, history in ledger.journal.each(streams, cut):
+    for stream, history in ledger.journal.iter_histories(streams, cut):
         state = kind.folded(stream, history)
         code = state.code(1)
         if state.from_day is None:
             continue
         states[code] = state
         for recorded in standing(history):
-            for (old, heir, last), part, paper in _arrows_of(code, recorded.facts):
-                arrow = arrows.setdefault((old, heir, last), _Arrow(part, paper))
+            for (old, heir, last), part, paper in _successions_in(code, recorded.facts):
+                arrow = arrows.setdefault((old, heir, last), _Succession(part, paper))
                 arrow.positions.append(recorded.position)
                 arrow.part = arrow.part or part
     known_arrows = {k: a for k, a in arrows.items() if k[0] in states and k[1] in states}
     return states, known_arrows
 
 
-def _arrows_of(
+def _successions_in(
     own_code: str, facts: object
 ) -> Iterator[tuple[tuple[str, str, date], str | None, DocumentRef]]:
     """Return the successions that one event of an organisation's own stream records."""
@@ -179,7 +181,7 @@ def _arrows_of(
 
 
 def _walk(
-    states: Mapping[str, Organisation], arrows: Arrows, start: str, *, back: bool
+    states: Mapping[str, Organisation], arrows: Successions, start: str, *, back: bool
 ) -> Iterator[LineageStep]:
     """Yield successions breadth-first from `start`, towards predecessors if `back`.
 

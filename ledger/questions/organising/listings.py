@@ -1,4 +1,4 @@
-"""Queries: the clusters, the units, and a cluster's criteria, at any point in time."""
+"""Queries: the units, the clusters in which they compete, and their criteria, at any time."""
 
 from datetime import date
 
@@ -119,7 +119,7 @@ def _clusters(
         year = season_at(ledger, season, Cut(cut.position))
         if year.starts_on is None or year.ends_on is None:
             raise unknown_season(ledger, season, "season")
-        first, last, council, day = year.starts_on, year.ends_on, year.council, year.within(day)
+        first, last, council, day = year.starts_on, year.ends_on, year.council, year.clamp_date(day)
     clusters = []
     for code, cluster in ledger.states(Cluster, until=cut).items():
         members = tuple(
@@ -154,10 +154,14 @@ def criteria_list(
             group=group, version=issue.version, units=issue.units, criteria=issue.criteria,
             base_total=issue.base_total, bonus_total=issue.bonus_total,
             bonus_inside=issue.bonus_inside,
-            exempt={u: (*codes,) for (v, u), codes in table.spared.items() if v == table.latest},
+            exempt={
+                unit_code: (*codes,)
+                for (table_version, unit_code), codes in table.spared.items()
+                if table_version == table.latest_version
+            },
         )
         for group, table in ledger.states(CriteriaSet, season, cluster, until=cut).items()
-        if (issue := table.sets.get(table.latest))
+        if (issue := table.sets.get(table.latest_version))
     )  # fmt: skip
     return CriteriaList(
         as_of=cut_view(moment), valid_on=valid_on, season=season, cluster=cluster, sets=sets

@@ -25,13 +25,14 @@ _IN_USE = {
 def names_in_use(ledger: Ledger, kind: str, day: date, councils: Collection[str]) -> dict[str, str]:
     """Return by code the names of the units or clusters that have not ended before a day.
 
-    Those of other councils are left out: every ward has its «Tổ dân phố số 5».
+    Those of other councils are left out: every ward has its «Tổ dân phố số 5». A unit that was
+    never in a cluster always counts. Empty `councils` gives all units, but no cluster.
     """
     with ledger.reading() as connection:
         return dict(connection.execute(_IN_USE[kind], {"day": day, "councils": [*councils]}))
 
 
-def namesakes_made(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
+def duplicate_name_warnings(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
     """Return a Vietnamese warning for each unit or cluster in `events` that may be a duplicate.
 
     The events are those of one command, recorded or from a dry run. A unit that the same
@@ -48,17 +49,15 @@ def namesakes_made(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[str]:
         if kind == "cluster"
         else councils_served(ledger, first.by.body, first.on, standing_bodies(ledger, first.on))
     )
-    own_streams = {
-        event.stream
-        for event in (*new, *(event for event in events if isinstance(event.facts, UnitDissolved)))
-    }
+    dissolutions = [event for event in events if isinstance(event.facts, UnitDissolved)]
+    own_streams = {event.stream for event in (*new, *dissolutions)}
     in_use = names_in_use(ledger, kind, first.facts.from_day, councils)
     namesakes = Namesakes(
         {code: name for code, name in in_use.items() if f"{kind}/{code}" not in own_streams}
     )
     notices = []
     for event in new:
-        if matches := namesakes.of(event.facts.name):
+        if matches := namesakes.similar_to(event.facts.name):
             others = ", ".join(f"«{name}»" for name in matches.values())
             notices.append(f"«{event.facts.name}» có thể trùng với {others}")
         namesakes.add(event.stream, event.facts.name)

@@ -16,11 +16,11 @@ from ledger.kernel.actors import Role
 from ledger.kernel.values import on_one_line
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now, people, roles_of, usable_roles
-from ledger.questions.organising.persons import seer
-from ledger.questions.plain_words import role_at
+from ledger.questions.organising.persons import name_access_of
+from ledger.questions.plain_words import role_with_workplace
 
-_NUMBERED = "người thứ"
-_NAMED = (
+_ORDINAL_PREFIX = "người thứ"
+_NAMES_SQL = (
     "select person, council, name from ledger.names where name is not null order by council desc"
 )
 
@@ -36,7 +36,7 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
     """Return the stored names of all who ever had a role; the caller checks who may see them."""
 
     def ask() -> dict[str, OfficialName]:
-        rows = ledger.rows(_NAMED)
+        rows = ledger.rows(_NAMES_SQL)
         with_roles = {*ledger.journal.streams(RoleBinding.stream_prefix())} if rows else ()
         return {
             person: OfficialName(council, on_one_line(name))
@@ -44,7 +44,7 @@ def official_names(ledger: Ledger) -> Mapping[str, OfficialName]:
             if RoleBinding.stream_id(person) in with_roles
         }
 
-    return ledger.kept.cached_result("names of officials", ask)
+    return ledger.cache.cached_result("names of officials", ask)
 
 
 def official_called(ledger: Ledger, person: str, reader: str) -> str:
@@ -59,15 +59,17 @@ def official_called(ledger: Ledger, person: str, reader: str) -> str:
     """
     official = official_names(ledger).get(person)
     if official is None:
-        return _by_role(ledger).get(person, "")
+        return _labels_by_role(ledger).get(person, "")
     today = ledger.today()
     reader_roles = usable_roles(ledger, reader, today)
     places = [binding.what.body for binding in roles_of(ledger, person).bindings]
-    near = any(grant.role is Role.ADMIN or grant.body in places for grant in reader_roles)
-    near = person == reader or (near and person not in _in_conduct(ledger))
-    if near or seer(ledger, reader, today).sees(official.council):
+    is_close_reader = any(
+        grant.role is Role.ADMIN or grant.body in places for grant in reader_roles
+    )
+    is_close_reader = person == reader or (is_close_reader and person not in _in_conduct(ledger))
+    if is_close_reader or name_access_of(ledger, reader, today).sees(official.council):
         return official.name
-    names = ledger.kept.cached_result("places", lambda: {**names_now(ledger)})
+    names = ledger.cache.cached_result("places", lambda: {**names_now(ledger)})
     return " ".join(["Cán bộ", *(names.get(place, place) for place in places[-1:])])
 
 
@@ -78,10 +80,10 @@ def _in_conduct(ledger: Ledger) -> frozenset[str]:
         with ledger.glancing() as connection:
             return persons_in_conduct(connection)
 
-    return ledger.kept.cached_result("persons in conduct", ask)
+    return ledger.cache.cached_result("persons in conduct", ask)
 
 
-def _by_role(ledger: Ledger) -> Mapping[str, str]:
+def _labels_by_role(ledger: Ledger) -> Mapping[str, str]:
     """Label each unnamed official by latest role and workplace, numbering identical labels."""
 
     def ask() -> dict[str, str]:
@@ -95,31 +97,33 @@ def _by_role(ledger: Ledger) -> Mapping[str, str]:
                 )
                 place = names.get(latest.body, latest.body)
                 is_member = latest.role is Role.MEMBER
-                label = f"Cán bộ {place}" if is_member else role_at(latest.role.viet, place)
+                label = (
+                    f"Cán bộ {place}" if is_member else role_with_workplace(latest.role.viet, place)
+                )
                 by_label[label].append(
                     (min(role.from_day for role in official.roles), official.person)
                 )
         return {
-            person: f"{label} ({_NUMBERED} {number})" if len(persons) > 1 else label
+            person: f"{label} ({_ORDINAL_PREFIX} {number})" if len(persons) > 1 else label
             for label, persons in by_label.items()
             for number, (_, person) in enumerate(sorted(persons), start=1)
         }
 
-    return ledger.kept.cached_result("officials by role", ask)
+    return ledger.cache.cached_result("officials by role", ask)
 
 
-def official_apart(ledger: Ledger, person: str, reader: str) -> str:
+def official_qualifier(ledger: Ledger, person: str, reader: str) -> str:
     """Return what distinguishes an official from colleagues, once role and workplace are shown.
 
     It is empty for somebody without a stored name who has no such colleague.
     """
     if person in official_names(ledger):
         return official_called(ledger, person, reader)
-    match = re.search(rf"\(({_NUMBERED} \d+)\)$", _by_role(ledger).get(person, ""))
+    match = re.search(rf"\(({_ORDINAL_PREFIX} \d+)\)$", _labels_by_role(ledger).get(person, ""))
     return match[1] if match else ""
 
 
-def with_official(ledger: Ledger, roles: str, person: str, reader: str) -> str:
+def with_official_qualifier(ledger: Ledger, roles: str, person: str, reader: str) -> str:
     """Return the text `roles`, followed by what distinguishes the person from colleagues."""
-    apart = official_apart(ledger, person, reader)
+    apart = official_qualifier(ledger, person, reader)
     return f"{roles} ({apart})" if apart else roles

@@ -1,6 +1,6 @@
 """Query: which roles did a person have, and which events are about them?"""
 
-from ledger.aggregates.name_register import ERASED
+from ledger.aggregates.name_register import ERASED_NAME_LABEL
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.journal.beside.names import events_naming
 from ledger.journal.journal import Cut
@@ -16,7 +16,7 @@ from ledger.questions.answer import (
     version_view,
 )
 from ledger.questions.organising.directory import RoleListed
-from ledger.questions.organising.persons import NOBODY, Seer, names_of
+from ledger.questions.organising.persons import NOBODY, NameAccess, names_of
 
 
 class PersonView(Answer):
@@ -32,7 +32,7 @@ class PersonView(Answer):
 
 
 def person(
-    ledger: Ledger, person_code: str, *, as_of: Moment = None, to: Seer = NOBODY
+    ledger: Ledger, person_code: str, *, as_of: Moment = None, to: NameAccess = NOBODY
 ) -> PersonView:
     """Return a person's roles and the events that name them; the name only if `to` may see it.
 
@@ -49,23 +49,17 @@ def person(
         ]
     if not history and not naming:
         raise Unknown(f"sổ cái không có người mang mã {person_code}")
-    events = ledger.journal.chosen(naming)
+    events = ledger.journal.events_at(naming)
     names = names_of(ledger, events, to).values()
     versions = FactVersions.around(ledger.journal, events, cut)
-    hidden = versions.hidden()
+    hidden = versions.hidden_positions()
     events = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
     return PersonView(
         as_of=cut_view(moment),
         person=person_code,
-        name=next((name for name in names if name != ERASED), next(iter(names), None)),
+        name=next((name for name in names if name != ERASED_NAME_LABEL), next(iter(names), None)),
         roles=tuple(
-            RoleListed(
-                body=binding.what.body,
-                role=binding.what.role,
-                from_day=binding.from_day,
-                to_day=binding.to_day,
-            )
-            for binding in RoleBinding.folded(stream, history).bindings
+            RoleListed.of(binding) for binding in RoleBinding.folded(stream, history).bindings
         ),
         named_in=tuple(version_view(event, versions) for event in events),
     )

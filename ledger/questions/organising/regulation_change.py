@@ -19,7 +19,7 @@ from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
 from ledger.regulation_files.summary import summary
 from ledger.rulebook.deadlines import due_in_season
-from ledger.rulebook.regulation import SILENT, Regulation
+from ledger.rulebook.regulation import NO_CLAUSE_TEXT, Regulation
 from ledger.rulebook.scale import Scale
 
 _SentencesByTitle = Mapping[str, Sequence[str]]
@@ -27,7 +27,7 @@ _Sentence = tuple[tuple[str, bool], ...]
 """The parts of a sentence between its semicolons, each with whether the other side lacks it."""
 
 
-class SubjectCompared(NamedTuple):
+class SubjectComparison(NamedTuple):
     """The sentences of two regulations on one subject."""
 
     title: str
@@ -40,19 +40,19 @@ class SubjectCompared(NamedTuple):
         return self.first != self.second
 
 
-def rules_compared(first: Regulation, second: Regulation) -> list[SubjectCompared]:
+def compare_rules(first: Regulation, second: Regulation) -> list[SubjectComparison]:
     """Return the summaries of two regulations, subject by subject."""
     left, right = (
         {part.title: [line.says for line in part.lines] for part in summary(rules)}
         for rules in (first, second)
     )
-    return _compare_subjects(left, right, SILENT)
+    return _compare_subjects(left, right, NO_CLAUSE_TEXT)
 
 
-def wording_compared(first: Regulation, second: Regulation) -> list[SubjectCompared]:
+def compare_wording(first: Regulation, second: Regulation) -> list[SubjectComparison]:
     """Return the clauses of the same citation whose wording differs, or that one of them lacks."""
     left, right = (
-        {rules.cited(clause.id): clause.text.splitlines() for clause in rules.clauses}
+        {rules.citation(clause.id): clause.text.splitlines() for clause in rules.clauses}
         for rules in (first, second)
     )
     return [
@@ -62,12 +62,12 @@ def wording_compared(first: Regulation, second: Regulation) -> list[SubjectCompa
 
 def _compare_subjects(
     first: _SentencesByTitle, second: _SentencesByTitle, nothing: str
-) -> list[SubjectCompared]:
+) -> list[SubjectComparison]:
     subjects = []
     for title in {**first, **second}:
         left, right = first.get(title) or [nothing], second.get(title) or [nothing]
         subjects.append(
-            SubjectCompared(title, _mark_differences(left, right), _mark_differences(right, left))
+            SubjectComparison(title, _mark_differences(left, right), _mark_differences(right, left))
         )
     return subjects
 
@@ -90,16 +90,16 @@ class RegulationChange(NamedTuple):
 
     before: Regulation
     after: Regulation
-    rules: Sequence[SubjectCompared]
-    days: Sequence[SubjectCompared]
-    verdicts: Sequence[SubjectCompared]
+    rules: Sequence[SubjectComparison]
+    deadlines: Sequence[SubjectComparison]
+    verdicts: Sequence[SubjectComparison]
     """The title of each is the code of a unit."""
-    other_scale: Mapping[str, Sequence[str]]
-    """Units whose cards keep a scale that the new regulation does not give, by that in words."""
-    files: Sequence[tuple[str, str, date]]
+    units_on_other_scale: Mapping[str, Sequence[str]]
+    """Units whose cards keep a scale that the new regulation does not give, by its total."""
+    received_files: Sequence[tuple[str, str, date]]
     """Award files that were received: unit, award and day."""
     lost_awards: Sequence[tuple[str, str]]
-    """Units with an award, of which something is recorded and that the new regulation lacks."""
+    """(unit, award name) for each award with recorded events that the new regulation lacks."""
 
 
 def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> RegulationChange | None:
@@ -113,7 +113,7 @@ def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> Regulati
     (season,) = ledger.states_of(Season, [events[0].stream])
     code = season.code(1)
     cards = [*ledger.states(Scorecard, code).values()]
-    before = ledger.regulations.of(season, adoption.from_day)
+    before = ledger.regulations.for_season(season, adoption.from_day)
     after = ledger.regulations.by_id(adoption.regulation)
     if not (season.regulations or cards) or before.id == after.id:
         return None
@@ -121,33 +121,27 @@ def regulation_change(ledger: Ledger, events: Sequence[AnyRecorded]) -> Regulati
     other_scale: dict[str, list[str]] = {}
     for card in cards:
         if card.scale != Scale.under(after.scale, card.scale.total, card.scale.caps):
-            other_scale.setdefault(viet(card.scale.total), []).append(card.code(2))
+            other_scale.setdefault(viet(card.scale.total), []).append(card.unit)
     days = _compare_subjects(
-        _last_days(season, before, after), _last_days(season, after, before), SILENT
+        _last_days(season, before, after), _last_days(season, after, before), NO_CLAUSE_TEXT
     )
+    rule_changes = [subject for subject in compare_rules(before, after) if subject.differs]
+    deadlines = [duty for duty in days if duty.differs]
+    verdicts = [*_changed_verdicts(ledger, season, adoption)] if cards else []
+    received_files = [
+        (stream.rpartition("/")[2], before.award_name(event.facts.level), event.facts.received_on)
+        for stream, history in awards.items()
+        for event in standing(history)
+        if isinstance(event.facts, FileReceived)
+    ]
+    lost_awards = [
+        (stream.rpartition("/")[2], before.award_name(level))
+        for stream, history in awards.items()
+        for level in sorted(Award.folded(stream, history).levels)
+        if after.award(level) is None
+    ]
     return RegulationChange(
-        before,
-        after,
-        [subject for subject in rules_compared(before, after) if subject.differs],
-        [duty for duty in days if duty.differs],
-        [*_verdicts_moved(ledger, season, adoption)] if cards else [],
-        other_scale,
-        [
-            (
-                stream.rpartition("/")[2],
-                before.award_name(event.facts.level),
-                event.facts.received_on,
-            )
-            for stream, history in awards.items()
-            for event in standing(history)
-            if isinstance(event.facts, FileReceived)
-        ],
-        [
-            (stream.rpartition("/")[2], before.award_name(level))
-            for stream, history in awards.items()
-            for level in sorted(Award.folded(stream, history).levels)
-            if after.award(level) is None
-        ],
+        before, after, rule_changes, deadlines, verdicts, other_scale, received_files, lost_awards
     )
 
 
@@ -164,9 +158,9 @@ def _last_days(season: Season, rules: Regulation, other: Regulation) -> _Sentenc
     return {name: [viet_day(due.last)] for name, due in days.items() if due}
 
 
-def _verdicts_moved(
+def _changed_verdicts(
     ledger: Ledger, season: Season, adoption: RegulationAdopted
-) -> Iterator[SubjectCompared]:
+) -> Iterator[SubjectComparison]:
     """Yield the units whose outcome would change, as of the last day that the adoption covers."""
     later = [
         period.from_day for period in season.regulations if period.from_day > adoption.from_day
@@ -179,5 +173,7 @@ def _verdicts_moved(
             for outcome in (unit.before, unit.after)
         )
         yield from (
-            subject for subject in _compare_subjects(before, after, SILENT) if subject.differs
+            subject
+            for subject in _compare_subjects(before, after, NO_CLAUSE_TEXT)
+            if subject.differs
         )

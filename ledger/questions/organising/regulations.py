@@ -94,7 +94,7 @@ class FaultInFile(Value):
     says: str
     path: tuple[str | int, ...]
     line: int
-    stands: str
+    stands: str  # the text of that line
 
 
 class FileChecked(Value):
@@ -126,11 +126,11 @@ def regulation_view(ledger: Ledger, id: str) -> RegulationView:  # noqa: A002 â€
     )
 
 
-def file_checked(raw: bytes | str) -> FileChecked:
+def check_regulation_file(raw: bytes | str) -> FileChecked:
     """Return the check of a file; it needs no ledger."""
     report = check(raw)
     return FileChecked(
-        sound=report.sound,
+        sound=report.is_sound,
         faults=tuple(FaultInFile(**fault._asdict()) for fault in report.faults),
         notes=report.notes,
         summary=in_words(report.rules) if report.rules else (),
@@ -168,7 +168,7 @@ def _listing(ledger: Ledger, rules: Regulation) -> RegulationListed:
         replaces=rules.replaces,
         replaced_by=successor.id if successor else None,
         council=council,
-        seasons=tuple(season.code(1) for season in ledger.regulations.adopting(rules.id)),
+        seasons=tuple(season.code(1) for season in ledger.regulations.seasons_adopting(rules.id)),
         issued=issuance,
         taken_from=getattr(history[0].facts, "taken_from", None) if history else None,
     )

@@ -21,8 +21,8 @@ def season_names(ledger: Ledger, season: str, units: Iterable[str]) -> SeasonNam
         return SeasonNames(last)
     earlier: list[tuple[str, str]] = []
     for unit, last_name in last.items():
-        if unit in names.borne:
-            days = (year.within(day) for day, _ in names.borne[unit].rows)
+        if unit in names.name_histories:
+            days = (year.clamp_date(day) for day, _ in names.name_histories[unit].rows)
             season_spellings = dict.fromkeys(names.on(unit, day) for day in days)
             earlier += ((unit, name) for name in season_spellings if name != last_name)
     return SeasonNames(last, earlier)

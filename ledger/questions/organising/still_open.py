@@ -42,7 +42,7 @@ class StillOpen(Value):
     to_day: date | None = None
 
 
-def standing_open(
+def items_still_open(
     ledger: Ledger, organisations: Sequence[Organisation], last_days: Mapping[str, date], cut: Cut
 ) -> Iterator[tuple[str, StillOpen]]:
     """Yield (organisation code, item) for everything still open after that organisation ended.
@@ -56,15 +56,15 @@ def standing_open(
     for body in organisations:
         yield from _open_to_councils(body, last_days)
     for council in _states(ledger, Council, Council.stream_prefix(), cut):
-        for binding in _beyond(council.bodies, last_days, str):
+        for binding in _outlasting(council.bodies, last_days, str):
             says = phrase(
                 "còn làm Thường trực {council} {days}", council=council.name, days=binding.days()
             )
-            yield binding.what, _open("COUNCIL", council.stream, says, binding)
+            yield binding.what, _open_item("COUNCIL", council.stream, says, binding)
     for organisation in _states(ledger, PartyOrganisation, PartyOrganisation.stream_prefix(), cut):
         yield from _open_in_party(organisation, last_days)
     for person in _states(ledger, RoleBinding, RoleBinding.stream_prefix(), cut):
-        for grant in _beyond(person.bindings, last_days, lambda grant: grant.body):
+        for grant in _outlasting(person.bindings, last_days, lambda grant: grant.body):
             role = phrase(grant.what.role.viet)
             says = phrase(
                 "người {person} còn giữ vai trò {role} {days}",
@@ -72,7 +72,7 @@ def standing_open(
                 role=role,
                 days=grant.days(),
             )
-            yield grant.what.body, _open("ROLE", person.stream, says, grant)
+            yield grant.what.body, _open_item("ROLE", person.stream, says, grant)
     yield from _open_cards(ledger, last_days, cut)
 
 
@@ -81,21 +81,21 @@ def _open_to_councils(
 ) -> Iterator[tuple[str, StillOpen]]:
     if isinstance(body, Body):
         code = body.code(1)
-        for binding in _beyond(body.councils, last_days, lambda _: code):
+        for binding in _outlasting(body.councils, last_days, lambda _: code):
             says = phrase(
                 "còn phục vụ Hội đồng {council} {days}", council=binding.what, days=binding.days()
             )
-            yield code, _open("COUNCIL", body.stream, says, binding)
+            yield code, _open_item("COUNCIL", body.stream, says, binding)
 
 
 def _open_in_party(
     organisation: PartyOrganisation, last_days: Mapping[str, date]
 ) -> Iterator[tuple[str, StillOpen]]:
-    for binding in _beyond(organisation.coverages, last_days, str):
+    for binding in _outlasting(organisation.coverages, last_days, str):
         says = phrase(
             "còn do tổ chức đảng {name} bao gồm {days}", name=organisation.name, days=binding.days()
         )
-        yield binding.what, _open("COVERAGE", organisation.stream, says, binding)
+        yield binding.what, _open_item("COVERAGE", organisation.stream, says, binding)
     if organisation.managed_by in last_days:
         says = phrase(
             "tổ chức đảng {name} còn ghi do cơ quan này quản lý, xếp loại", name=organisation.name
@@ -107,7 +107,7 @@ def _open_in_party(
 def _open_cards(
     ledger: Ledger, last_days: Mapping[str, date], cut: Cut
 ) -> Iterator[tuple[str, StillOpen]]:
-    """Return the cards of units that ended, in seasons that are not closed."""
+    """Yield the unclosed scorecards of ended units, in seasons that are not closed."""
     seasons = [
         season
         for season in _states(ledger, Season, Season.stream_prefix(), cut)
@@ -121,26 +121,26 @@ def _open_cards(
                 "phiếu chấm điểm năm {season} chưa đóng, chưa chuyển cho bên kế thừa",
                 season=card.code(1),
             )
-            yield card.code(2), StillOpen(kind="SCORECARD", stream=stream, says=says)
+            yield card.unit, StillOpen(kind="SCORECARD", stream=stream, says=says)
 
 
 def _open_in_cluster(
     cluster: Cluster, last_days: Mapping[str, date]
 ) -> Iterator[tuple[str, StillOpen]]:
     name = cluster.names.last
-    for member in _beyond(cluster.memberships, last_days, str):
+    for member in _outlasting(cluster.memberships, last_days, str):
         says = phrase("còn là thành viên của {cluster} {days}", cluster=name, days=member.days())
-        yield member.what, _open("MEMBERSHIP", cluster.stream, says, member)
-    for term in _beyond(cluster.leadership.terms, last_days, lambda leader: leader.unit):
+        yield member.what, _open_item("MEMBERSHIP", cluster.stream, says, member)
+    for term in _outlasting(cluster.leadership.terms, last_days, lambda leader: leader.unit):
         unit, role, season = term.what
         says = phrase(
             "còn nhiệm kỳ {role} của {cluster}, năm thi đua {season}, {days}" if season
             else "còn nhiệm kỳ {role} của {cluster} {days}",
             role=phrase(VIET_LEADS[role]), cluster=name, season=season, days=term.days(),
         )  # fmt: skip
-        yield unit, _open("LEADERSHIP", cluster.stream, says, term)
+        yield unit, _open_item("LEADERSHIP", cluster.stream, says, term)
     for side in ("head", "deputy"):
-        for delegation in _beyond(cluster.delegations.rows, last_days, attrgetter(side)):
+        for delegation in _outlasting(cluster.delegations.rows, last_days, attrgetter(side)):
             says = phrase(
                 "còn ủy quyền ghi tại sự kiện số {event} {days}",
                 event=delegation.what.position,
@@ -148,11 +148,11 @@ def _open_in_cluster(
             )
             yield (
                 getattr(delegation.what, side),
-                _open("DELEGATION", cluster.stream, says, delegation),
+                _open_item("DELEGATION", cluster.stream, says, delegation),
             )
 
 
-def _beyond[W: Hashable](
+def _outlasting[W: Hashable](
     bindings: Iterable[Binding[W]], last_days: Mapping[str, date], owner_of: Callable[[W], str]
 ) -> Iterator[Binding[W]]:
     """Yield the bindings (dated relations) that continue after their organisation's last day.
@@ -165,7 +165,9 @@ def _beyond[W: Hashable](
             yield binding
 
 
-def _open[W: Hashable](kind: OpenKind, stream: str, says: str, binding: Binding[W]) -> StillOpen:
+def _open_item[W: Hashable](
+    kind: OpenKind, stream: str, says: str, binding: Binding[W]
+) -> StillOpen:
     return StillOpen(
         kind=kind, stream=stream, says=says, from_day=binding.from_day, to_day=binding.to_day
     )
@@ -173,5 +175,5 @@ def _open[W: Hashable](kind: OpenKind, stream: str, says: str, binding: Binding[
 
 def _states[S: State](ledger: Ledger, kind: type[S], prefix: str, cut: Cut) -> Iterator[S]:
     streams = ledger.journal.streams(prefix, cut)
-    for stream, history in ledger.journal.each(streams, cut):
+    for stream, history in ledger.journal.iter_histories(streams, cut):
         yield kind.folded(stream, history)

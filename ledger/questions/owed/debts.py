@@ -22,12 +22,12 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
-from ledger.projections.rosters import bearing_on, clusters_by_unit, rosters
+from ledger.projections.rosters import clusters_by_unit, rosters, streams_relevant_to
 from ledger.questions.disagreements.leaders import Leaders
+from ledger.questions.owed.debt_types import Debt, OwedAct
 from ledger.questions.owed.on_awards import award_debts, place_debts, tie_debts
 from ledger.questions.owed.on_cards import card_debts, withdrawal_debts
 from ledger.questions.owed.on_disputes import dispute_debts
-from ledger.questions.owed.terms import Debt, OwedAct
 
 
 def debts(
@@ -43,7 +43,7 @@ def debts(
     return [debt for cluster in codes for debt in _cluster_debts(reckoning, season, cluster, on)]
 
 
-def debts_around(reckoning: Reckoning, season: str, today: date, unit: str) -> list[Debt]:
+def debts_of_unit_cluster(reckoning: Reckoning, season: str, today: date, unit: str) -> list[Debt]:
     """Return the debts of a unit's cluster."""
     return debts(reckoning, season, today, [clusters_by_unit(reckoning, season).get(unit)])
 
@@ -52,50 +52,62 @@ def debts_around(reckoning: Reckoning, season: str, today: date, unit: str) -> l
 def _cluster_debts(
     reckoning: Reckoning, season: str, cluster: str | None, on: date
 ) -> tuple[Debt, ...]:
-    homes = clusters_by_unit(reckoning, season)
-    prefix = Dispute.stream_prefix(season)
-    leaders = Leaders(reckoning, reckoning.state(Season, season), on)
+    """Collect the debts of one cluster's units. `@reckoned` memoises this on the journal view."""
+    cluster_of = clusters_by_unit(reckoning, season)
+    leaders = Leaders(reckoning, reckoning.state(Season, season), on)  # finds who owes a task
+    # Units in no cluster are found through their award streams.
     award_streams = () if cluster else reckoning.streams(Award.stream_prefix(season))
-    units = [*homes, *(Award.part(stream, "unit") for stream in award_streams)]
-    units = [unit for unit in units if homes.get(unit) == cluster]
+    known_units = [*cluster_of, *(Award.part(stream, "unit") for stream in award_streams)]
+    units = [unit for unit in known_units if cluster_of.get(unit) == cluster]
     open_debts: list[Debt] = []
     for stream, history in reckoning.histories([Award.stream_id(season, u) for u in units]).items():
         open_debts += award_debts(leaders, Award.folded(stream, history))
-    disputes = bearing_on(reckoning, cluster, prefix) if cluster else reckoning.streams(prefix)
     is_ranking_disputed = False
-    for state in (Dispute.folded(*pair) for pair in reckoning.histories(disputes).items()):
-        if (matter := state.matter) and homes.get(matter.unit or matter.raised_by) == cluster:
-            open_debts += dispute_debts(leaders, cluster, state, matter)
-            is_ranking_disputed |= matter.kind == "RANKING" and not state.is_closed
-    # While the council waits for the grantor, it has nothing to review itself.
-    referred_facts = {debt.fact for debt in open_debts if debt.code == "REFERRED"}
-    open_debts = [
-        debt
-        for debt in open_debts
-        if debt.code != "MOVED_AFTER_AWARD" or debt.fact not in referred_facts
-    ]
-    open_debts += place_debts(leaders, season, cluster) if cluster else ()
-    # A tie that is before the head or the council as a disagreement is on a list already.
-    if (
-        cluster
-        and not is_ranking_disputed
-        and all(debt.code != "TIE_UNORDERED" for debt in open_debts)
-    ):
-        under_review = {debt.level for debt in open_debts if debt.code == "PLACE_LOST"}
-        open_debts += tie_debts(leaders, season, cluster, under_review)
+    prefix = Dispute.stream_prefix(season)
+    dispute_streams = (
+        streams_relevant_to(reckoning, cluster, prefix) if cluster else reckoning.streams(prefix)
+    )
+    for stream, history in reckoning.histories(dispute_streams).items():
+        dispute = Dispute.folded(stream, history)
+        matter = dispute.matter  # what is disputed
+        if matter and cluster_of.get(matter.unit or matter.raised_by) == cluster:
+            open_debts += dispute_debts(leaders, cluster, dispute, matter)
+            is_ranking_disputed |= matter.kind == "RANKING" and not dispute.is_closed
+    open_debts = _without_reviews_of_referred_grants(open_debts)
+    if cluster:
+        open_debts += place_debts(leaders, season, cluster)
+        has_tie_debt = any(debt.code == "TIE_UNORDERED" for debt in open_debts)
+        if not (is_ranking_disputed or has_tie_debt):  # either would already cover a tie
+            awards_under_review = {debt.level for debt in open_debts if debt.code == "PLACE_LOST"}
+            open_debts += tie_debts(leaders, season, cluster, awards_under_review)
     open_debts += withdrawal_debts(leaders, season, cluster, units)
     for history in reckoning.histories([Scorecard.stream_id(season, u) for u in units]).values():
         open_debts += card_debts(leaders, cluster, history)
-    return tuple(replace(_payable(leaders, debt), cluster=cluster) for debt in open_debts)
+    return tuple(
+        replace(_redirect_if_unregistered(leaders, debt), cluster=cluster) for debt in open_debts
+    )
 
 
-def _payable(leaders: Leaders, debt: Debt) -> Debt:
+def _without_reviews_of_referred_grants(open_debts: list[Debt]) -> list[Debt]:
+    """Drop the council's task to review a grant if its grantor was asked to reconsider it."""
+    referred_events = {debt.fact for debt in open_debts if debt.code == "REFERRED"}
+    return [
+        debt
+        for debt in open_debts
+        if debt.code != "MOVED_AFTER_AWARD" or debt.fact not in referred_events
+    ]
+
+
+def _redirect_if_unregistered(leaders: Leaders, debt: Debt) -> Debt:
     """Redirect a debt to re-registering its unit, if a void registration blocks its command."""
-    unit = leaders.read.state(Unit, debt.unit, undated=True)
-    if unit.from_day or not unit.version or debt.unit not in debt.ways[0].asked.values():
+    unit = leaders.reckoning.state(Unit, debt.unit, undated=True)
+    is_registration_void = unit.version and not unit.from_day  # it has events, but no start date
+    # The first of `ways` is the command that ends the debt; `asked` has its prefilled values.
+    is_blocked = is_registration_void and debt.unit in debt.ways[0].asked.values()
+    if not is_blocked:
         return debt
     return replace(
-        debt, debtor=leaders.owes(Role.STANDING_BODY, None),
+        debt, debtor=leaders.role_holder(Role.STANDING_BODY, None),
         step="đăng ký lại đơn vị, vì lần đăng ký trước đã bị bỏ",
         ways=(OwedAct("unit.register", {"code": debt.unit}),),
     )  # fmt: skip

@@ -18,31 +18,34 @@ from ledger.kernel.refusals import Conflict, Refused
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 
-_WRITTEN = re.compile(
+_TOKEN_FORMAT = re.compile(
     r"([0-9a-f]{8})(?:v([0-9]{1,9}))?\.([0-9]{1,19})\.([0-9]{1,19})\.((?:[0-9a-f]{64})?)"
     r"(?:\.([\w-]+))?",
     re.ASCII,
 )
-_AGAIN = "có thể sổ đã được khôi phục từ bản sao lưu; hãy bỏ các dòng đã lấy và đọc lại từ đầu"
+_START_OVER_ADVICE = (
+    "có thể sổ đã được khôi phục từ bản sao lưu; hãy bỏ các dòng đã lấy và đọc lại từ đầu"
+)
 
 
 class ResumeToken(NamedTuple):
-    """All rows up to `after` were read, and those up to `cursor` where a page was not the last.
+    """A client's progress: it has read all rows up to the journal position `after`.
 
-    `subject` stands for the feed and its filters. `mark` is the hash of the entry at `seen`.
-    `version` is that of the feed's definition; a token for events has none.
+    `cursor` says where to continue if the page was not the last. `subject` is a hash of the feed
+    and its filters. `mark` is the hash of the entry at `mark_position`. `version` is that of the
+    feed's definition; a token for events has none.
     """
 
     subject: str
     after: int
-    seen: int
+    mark_position: int
     mark: bytes
     cursor: str | None = None
     version: int | None = None
 
     def __str__(self) -> str:
         version = "" if self.version is None else f"v{self.version}"
-        text = f"{self.subject}{version}.{self.after}.{self.seen}.{self.mark.hex()}"
+        text = f"{self.subject}{version}.{self.after}.{self.mark_position}.{self.mark.hex()}"
         return f"{text}.{self.cursor}" if self.cursor else text
 
     @classmethod
@@ -54,7 +57,7 @@ class ResumeToken(NamedTuple):
         Raises Refused if it is malformed or for another feed or filter (`subject`), and Conflict
         if it is from another history or was made with another `mask` (see `apply_mask`).
         """
-        parts = _WRITTEN.fullmatch(text)
+        parts = _TOKEN_FORMAT.fullmatch(text)
         if not parts or not int(parts[3]) <= int(parts[4]) <= LAST_POSITION:
             raise Refused("mã đọc tiếp không hợp lệ; hãy gửi nguyên mã đã nhận", field="resume")
         token_subject, version, after, last_seen, mark, cursor = parts.groups()
@@ -69,24 +72,28 @@ class ResumeToken(NamedTuple):
         if token.subject != subject:
             says = "mã đọc tiếp này là của luồng khác, hoặc của năm thi đua, cụm, khối, bộ lọc khác"
             raise Refused(f"{says}; hãy hỏi như lần trước, hoặc bỏ mã", field="resume")
-        if not same_history(connection, token.seen, apply_mask(token.mark, mask)):
-            ledger.checked.expect_genuine_at(connection, token.seen)
+        if not same_history(connection, token.mark_position, apply_mask(token.mark, mask)):
+            # Rule out tampering on our side before telling the client to drop its copy.
+            ledger.checked.expect_genuine_at(connection, token.mark_position)
             if mask:
                 says = (
                     "sổ đã được sửa chữa hoặc khôi phục; hãy bỏ các dòng đã lấy và đọc lại từ đầu"
                 )
                 raise Conflict(says, field="resume")
-            says = f"sổ cái không còn sự kiện số {token.seen} như lần đọc trước"
-            raise Conflict(f"{says}: {_AGAIN}", field="resume")
+            says = f"sổ cái không còn sự kiện số {token.mark_position} như lần đọc trước"
+            raise Conflict(f"{says}: {_START_OVER_ADVICE}", field="resume")
         return token
 
 
 def apply_mask(mark: bytes, mask: int) -> bytes:
-    """XOR a mark with `mask`, so tokens expire when the mask changes; twice restores it."""
+    """XOR a mark with `mask`; doing so twice restores it.
+
+    Feeds use a mask that changes with each repair of the ledger, so that older tokens expire.
+    """
     return (int.from_bytes(mark) ^ mask).to_bytes(len(mark)) if mark else mark
 
 
-def subject_of(name: str, season: str | None, cluster: str | None, *filters: object) -> str:
+def token_subject_of(name: str, season: str | None, cluster: str | None, *filters: object) -> str:
     """Return the short hash that identifies a feed and its filters in a token."""
     return sha256(json.dumps([name, season, cluster, *filters]).encode()).hexdigest()[:8]
 
@@ -98,5 +105,5 @@ def mark_of_position(
     mark = mark_at(connection, max(position, 0))
     if mark is None:
         ledger.checked.expect_present(connection, [position])
-        raise Conflict(f"sổ cái chưa có sự kiện số {position}: {_AGAIN}", field=field)
+        raise Conflict(f"sổ cái chưa có sự kiện số {position}: {_START_OVER_ADVICE}", field=field)
     return mark

@@ -27,35 +27,35 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import AsOf, Ledger, head_of
-from ledger.projections.past import NOW, Stood, stood
+from ledger.projections.past import LIVE_TABLES, TableSnapshot, tables_as_of
 from ledger.projections.shipped import PROJECTIONS
 from ledger.questions.answer import Answer, Moment, cut_view
-from ledger.questions.reporting.feed_definitions.awarding import of_regulations
+from ledger.questions.reporting.feed_definitions.awarding import regulation_params
 from ledger.questions.reporting.feed_definitions.catalogue import FEEDS
 from ledger.questions.reporting.feed_definitions.declaration import (
     POSITION,
     Feed,
     FeedColumn,
-    Selected,
+    RawRow,
 )
 from ledger.questions.reporting.feed_tokens import mark_of_position
 
 __all__ = [
-    "BY_DAY",
     "FEEDS",
+    "FEEDS_WITH_VALID_ON",
     "LIMIT",
     "LIMIT_MAX",
     "Feed",
     "FeedPage",
     "FeedRow",
     "WholeFeed",
+    "changed_rows",
     "feed",
-    "moved_rows",
-    "shape_of",
+    "feed_definition",
     "whole_feed",
 ]
 
-BY_DAY = frozenset({"scores", "standings", "eligibility", "disagreements", "awards"})
+FEEDS_WITH_VALID_ON = frozenset({"scores", "standings", "eligibility", "disagreements", "awards"})
 """The feeds that can be read as of an effective date (`valid_on`)."""
 LIMIT_MAX = 5_000
 LIMIT = 1_000
@@ -81,7 +81,7 @@ class FeedPage(Answer):
 class WholeFeed(NamedTuple):
     """All rows of a feed at one point in time, streamed from the database."""
 
-    at: AsOf
+    as_of: AsOf
     columns: tuple[str, ...]
     rows: Iterator[FeedRow]
 
@@ -110,31 +110,34 @@ def feed(  # noqa: PLR0913 — all but two are optional
         Damaged: A row depends on a forged event, or the ledger has failed an integrity check and
             `unverified` is false.
     """
-    shape = shape_of(name)
+    shape = feed_definition(name)
     if not unverified:
         ledger.expect_verified()
     limit = min(max(limit, 1), LIMIT_MAX)
     position, key, reader_start = (
         _decode_cursor(cursor, shape) if cursor is not None else (after, [], None)
     )
-    with _selecting(ledger, shape, as_of, season, cluster) as (connection, source, moment):
+    with _open_snapshot(ledger, shape, as_of, season, cluster) as (connection, source, moment):
+        # Called only to raise Conflict if the position is beyond the end of the journal.
         mark_of_position(ledger, connection, position, "after" if cursor is None else "cursor")
         if reader_start is None:
             reader_start = _started_at(after, moment)
         page_rows: list[FeedRow] = []
-        size = limit
-        while True:  # some feeds know only in Python that a row is deleted, so SQL cannot skip it
+        batch_size = limit
+        # Some feeds know only in Python that a row is deleted, so SQL cannot skip it. Read batches
+        # until enough rows remain, each with one extra row that shows whether more follow.
+        while True:
             with connection.cursor(row_factory=dict_row) as db_cursor:
-                _select(db_cursor, shape, source, position, key, size + 1)
+                _select(db_cursor, shape, source, position, key, batch_size + 1)
                 rows = db_cursor.fetchall()
-            page_rows += _for_reader(
-                _output_rows(ledger, connection, shape, rows[:size], source), reader_start
-            )
-            if len(page_rows) >= limit or len(rows) <= size:
+            is_last_batch = len(rows) <= batch_size
+            batch = _output_rows(ledger, connection, shape, rows[:batch_size], source)
+            page_rows += _for_reader(batch, reader_start)
+            if len(page_rows) >= limit or is_last_batch:
                 break
-            position, *key = _sort_key(shape, rows[size - 1])
-            size = LIMIT
-    has_more = len(rows) > size or len(page_rows) > limit
+            position, *key = _sort_key(shape, rows[batch_size - 1])
+            batch_size = LIMIT
+    has_more = not is_last_batch or len(page_rows) > limit
     return FeedPage(
         as_of=cut_view(moment),
         feed=name,
@@ -144,11 +147,11 @@ def feed(  # noqa: PLR0913 — all but two are optional
 
 
 def _started_at(after: int, moment: AsOf) -> int:
-    """Return the position from which a reader may hold rows; it first read at `moment`."""
+    """Return where a reader started: `after`, or `moment` for a first download."""
     return after if after > 0 else moment.position
 
 
-def _for_reader(rows: Iterable[Selected], reader_start: int) -> Iterator[FeedRow]:
+def _for_reader(rows: Iterable[RawRow], reader_start: int) -> Iterator[FeedRow]:
     """Leave out the rows that were already deleted when the reader started."""
     return (row for row in rows if not row["deleted"] or row["position"] > reader_start)
 
@@ -167,21 +170,18 @@ def whole_feed(
     """Open a stream of all of a feed's rows that changed after a position, at one point in time.
 
     Few rows are in memory at once. A database connection is held until the `with` block ends, so
-    buffer the rows before sending them to a slow client. Only the feeds in `BY_DAY` support
-    `valid_on`. Call `ledger.expect_verified` first. Raises `Unknown` and `Refused` as `feed` does.
+    buffer the rows before sending them to a slow client. Only `FEEDS_WITH_VALID_ON` support
+    `valid_on`. Raises as `feed` does, but leaves `ledger.expect_verified` to the caller.
     """
-    shape = shape_of(name)
-    with _selecting(ledger, shape, as_of, season, cluster, valid_on) as (
-        connection,
-        source,
-        moment,
-    ):
+    shape = feed_definition(name)
+    snapshot = _open_snapshot(ledger, shape, as_of, season, cluster, valid_on)
+    with snapshot as (connection, source, moment):
         mark_of_position(ledger, connection, after, "after")
         with closing(_stream_rows(ledger, connection, shape, source, after)) as rows:
             yield WholeFeed(moment, shape.columns, _for_reader(rows, _started_at(after, moment)))
 
 
-def moved_rows(
+def changed_rows(
     ledger: Ledger, connection: Connection[Any], shape: Feed, after: int, season: str | None = None
 ) -> Generator[FeedRow]:
     """Stream a feed's rows that changed after a position, on a `ledger.reading()` connection.
@@ -191,11 +191,11 @@ def moved_rows(
     """
     head = head_of(connection).position
     params = {"head": head, "only_season": season, "only_cluster": None, "valid_on": None}
-    source = NOW._replace(params=params | _outside_params(ledger, shape, Cut(head)))
+    source = LIVE_TABLES._replace(params=params | _outside_params(ledger, shape, Cut(head)))
     return _stream_rows(ledger, connection, shape, source, after)
 
 
-def shape_of(name: str) -> Feed:
+def feed_definition(name: str) -> Feed:
     """Return the definition of the feed `name`. Raises `Unknown` if there is no such feed."""
     if name not in FEEDS:
         raise Unknown(
@@ -208,14 +208,14 @@ def shape_of(name: str) -> Feed:
 
 
 @contextmanager
-def _selecting(
+def _open_snapshot(
     ledger: Ledger,
     shape: Feed,
     as_of: Moment,
     season: str | None,
     cluster: str | None,
     valid_on: date | None = None,
-) -> Iterator[tuple[Connection[Any], Stood, AsOf]]:
+) -> Iterator[tuple[Connection[Any], TableSnapshot, AsOf]]:
     """Open a snapshot of the read models for a feed's query.
 
     Yields the connection, the source of the tables (live or past) with the query's parameters, and
@@ -224,12 +224,12 @@ def _selecting(
     cut, moment = (None, None) if as_of is None and valid_on is None else ledger.cut(as_of)
     outside_params = _outside_params(ledger, shape, cut)  # it takes a connection of its own
     with ledger.reading() as connection:
-        _must_know(connection, "season", season, "năm thi đua")
-        _must_know(connection, "cluster", cluster, "cụm, khối")
-        source = NOW
+        _require_known(connection, "season", season, "năm thi đua")
+        _require_known(connection, "cluster", cluster, "cụm, khối")
+        source = LIVE_TABLES
         if moment:
             tables = shape.tables
-            source = stood(
+            source = tables_as_of(
                 connection, PROJECTIONS, tables, moment.position, valid_on, ledger.checked
             )
         moment = moment or head_of(connection)
@@ -242,7 +242,9 @@ def _selecting(
         )
 
 
-def _must_know(connection: Connection[Any], kind: str, code: str | None, kind_name: str) -> None:
+def _require_known(
+    connection: Connection[Any], kind: str, code: str | None, kind_name: str
+) -> None:
     """Raise `Unknown` unless the season or cluster `code` was ever recorded, even if voided since.
 
     A `code` of None means no filter, and passes. `kind_name` names the `kind` in the error message.
@@ -257,9 +259,9 @@ def _must_know(connection: Connection[Any], kind: str, code: str | None, kind_na
         known_code for (known_code,) in connection.execute(codes.format(Identifier(kind)))
     )
     printable_code = "".join(filter(str.isprintable, code[:40]))
-    says = f"không có {kind_name} «{printable_code}»" + (
-        f"; có: {known_codes}" if known_codes else ""
-    )
+    says = f"không có {kind_name} «{printable_code}»"
+    if known_codes:
+        says += f"; có: {known_codes}"
     raise Unknown(
         both(says, f"There is no {kind} {printable_code}. Known: {known_codes or 'none'}.")
     )
@@ -271,15 +273,15 @@ def _outside_params(ledger: Ledger, shape: Feed, cut: Cut | None) -> dict[str, A
     These are the damaged streams and, if the feed needs them, data about the regulations.
     """
     verdict = ledger.checked.verdicts.read()
-    regulations = of_regulations(ledger, cut) if "eligibility_fact" in shape.tables else {}
+    regulations = regulation_params(ledger, cut) if "eligibility_fact" in shape.tables else {}
     damaged_streams = [*verdict.failures, *verdict.losses, *verdict.deleted_streams]
     return {"damaged": damaged_streams, **regulations}
 
 
 def _select(
-    cursor: Cursor[Selected],
+    cursor: Cursor[RawRow],
     shape: Feed,
-    source: Stood,
+    source: TableSnapshot,
     position: int,
     key: Sequence[str | int] = (),
     limit: int | None = None,
@@ -289,7 +291,7 @@ def _select(
     With `key`, start after the row that has this key at position `position`.
     """
     start_params = {"begun": position, **{f"after_{n}": part for n, part in enumerate(key)}}
-    order = ("position", *shape.columns[: shape.key])
+    order = ("position", *shape.columns[: shape.key_length])
     query = (
         f"select * from ({shape.select}) f where ({', '.join(order[: len(start_params)])})"  # noqa: S608 — our own text
         f" > ({', '.join(f'%({name})s' for name in start_params)}) order by {', '.join(order)}"
@@ -301,14 +303,14 @@ def _select(
         "set local enable_nestloop = off; set local jit = off;"
         " set local plan_cache_mode = force_custom_plan"
     )
-    cursor.execute(source.over(query), {**start_params, **source.params})
+    cursor.execute(source.render(query), {**start_params, **source.params})
     cursor.connection.execute(
         "set local enable_nestloop = default; set local plan_cache_mode = default"
     )
 
 
 def _stream_rows(
-    ledger: Ledger, connection: Connection[Any], shape: Feed, source: Stood, after: int
+    ledger: Ledger, connection: Connection[Any], shape: Feed, source: TableSnapshot, after: int
 ) -> Generator[FeedRow]:
     """Stream a feed's output rows after a position, in batches from a server-side cursor."""
     with connection.cursor(name="whole_feed", row_factory=dict_row) as cursor:
@@ -318,7 +320,11 @@ def _stream_rows(
 
 
 def _output_rows(
-    ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], source: Stood
+    ledger: Ledger,
+    connection: Connection[Any],
+    shape: Feed,
+    rows: list[RawRow],
+    source: TableSnapshot,
 ) -> list[FeedRow]:
     """Turn query rows into output rows: add computed columns and names, and format the values.
 
@@ -327,12 +333,13 @@ def _output_rows(
     """
     rows = _with_computed_columns(ledger, connection, shape, rows, source)
     cluster = source.params["only_cluster"]
-    namings = shape.namings
+    namings = shape.name_lookups
     formatted_columns = [
-        column.name for column in shape.declared if column.type in {"decimal", "date"}
+        column.name for column in shape.column_definitions if column.type in {"decimal", "date"}
     ]
-    tombstone_columns = (*shape.columns[: shape.key], "position", "deleted")
-    output_rows, values = [], itemgetter(*shape.columns)
+    tombstone_columns = (*shape.columns[: shape.key_length], "position", "deleted")
+    output_rows = []
+    values = itemgetter(*shape.columns)
     display_name = cache(lambda naming, rules, code: naming(ledger.regulations.by_id(rules), code))
     for row in rows:
         row["deleted"] = shape.is_deleted(row) or cluster not in {None, row["cluster"]}
@@ -341,8 +348,9 @@ def _output_rows(
                 dict.fromkeys(shape.columns) | {name: row[name] for name in tombstone_columns}
             )
             continue
-        for name, code, naming in namings:
-            row[name] = row[code] and display_name(naming, row["rules"], row[code])
+        for name_column, code_column, naming in namings:
+            code = row[code_column]  # named as in the row's regulation, whose id is in `rules`
+            row[name_column] = code and display_name(naming, row["rules"], code)
         for name in formatted_columns:
             if (value := row[name]) is not None:
                 row[name] = value.isoformat() if isinstance(value, date) else f"{value:.2f}"
@@ -351,8 +359,12 @@ def _output_rows(
 
 
 def _with_computed_columns(
-    ledger: Ledger, connection: Connection[Any], shape: Feed, rows: list[Selected], source: Stood
-) -> list[Selected]:
+    ledger: Ledger,
+    connection: Connection[Any],
+    shape: Feed,
+    rows: list[RawRow],
+    source: TableSnapshot,
+) -> list[RawRow]:
     """Add the columns that are computed from events to a feed's rows.
 
     Rows that depend on a stream whose loss the operator has accepted are found by bisection and
@@ -365,17 +377,19 @@ def _with_computed_columns(
         shape.fill(ledger, connection, filled_rows, source)
     except Damaged as damage:
         ledger.checked.raise_unless_lost(damage)
-        halves = (rows[: len(rows) // 2], rows[len(rows) // 2 :]) if rows[1:] else ()
+        if len(rows) == 1:  # this is the row that depends on the lost stream
+            return []
+        middle = len(rows) // 2
         return [
             row
-            for half in halves
+            for half in (rows[:middle], rows[middle:])
             for row in _with_computed_columns(ledger, connection, shape, half, source)
         ]
     return filled_rows
 
 
-def _sort_key(shape: Feed, row: Selected) -> list[Any]:
-    return [row[name] for name in ("position", *shape.columns[: shape.key])]
+def _sort_key(shape: Feed, row: RawRow) -> list[Any]:
+    return [row[name] for name in ("position", *shape.columns[: shape.key_length])]
 
 
 def _encode_cursor(shape: Feed, row: FeedRow, reader_start: int) -> str:
@@ -391,10 +405,11 @@ def _decode_cursor(cursor: str, shape: Feed) -> tuple[int, list[str | int], int 
         parts = json.loads(base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4)))
     except ValueError, binascii.Error:
         parts = None
+    columns = (POSITION, *shape.column_definitions[: shape.key_length], POSITION)
     is_valid = (
         isinstance(parts, list)
-        and len(parts) == shape.key + 2
-        and all(map(_fits, parts, (POSITION, *shape.declared[: shape.key], POSITION), strict=False))
+        and len(parts) == shape.key_length + 2
+        and all(map(_fits, parts, columns, strict=False))
     )
     if not is_valid:
         raise Refused(
@@ -404,7 +419,7 @@ def _decode_cursor(cursor: str, shape: Feed) -> tuple[int, list[str | int], int 
             ),
             field="cursor",
         )
-    return parts[0], parts[1:-1], parts[-1]
+    return parts[0], parts[1:-1], parts[-1]  # the row's position and key, the reader's start
 
 
 def _fits(part: object, column: FeedColumn) -> bool:

@@ -1,7 +1,8 @@
 """Query: the feed `findings` (breaches of the regulation), as a full snapshot for one day.
 
 It cannot be incremental: a finding may arise because a deadline passes, without any event.
-As in all feeds, no name of a person is looked up.
+A feed is a flat table for export; as in all feeds, no name of a person is looked up. A finding
+about a duty, something required by a deadline, also fills the columns `_OF_DUTY`.
 """
 
 from collections.abc import Iterator, Mapping
@@ -13,12 +14,12 @@ from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, unknown_season
 from ledger.questions.organising.directory import SeasonListed, directory, names_in_season
-from ledger.questions.plain_words import for_officials
+from ledger.questions.plain_words import reword_for_officials
 from ledger.questions.reporting.feed_definitions.declaration import (
     SEASON,
     FeedColumn,
     day,
-    declare,
+    declare_feed,
     flag,
     text,
 )
@@ -48,7 +49,7 @@ _OF_DUTY = (
     text("owed_by_name", "Tên nơi hoặc vai trò phải làm"),
     text("owed_by_role", "Mã vai trò của nơi phải làm", Role),
 )
-FINDINGS = declare(
+FINDINGS = declare_feed(
     "Phát hiện",
     "Một việc làm chưa đúng quy định, tính đến hết một ngày. Mỗi lần đọc là toàn bộ danh sách, "
     "thay cho lần đọc trước.",
@@ -133,7 +134,7 @@ def _rows(ledger: Ledger, season: SeasonListed, answer: Findings) -> Iterator[Fe
             "kind": kind.code, "kind_name": kind.name,
             "finding": finding.finding, "finding_name": title,
             "serious": finding.serious,
-            "says": for_officials(finding.says, names, context_codes=subjects),
+            "says": reword_for_officials(finding.says, names, context_codes=subjects),
             "regulation": answer.regulation, "clause": finding.clause,
             "arose_on": finding.arose_on.isoformat(),
             "cured_on": finding.cured_on.isoformat() if finding.cured_on else None,

@@ -1,4 +1,13 @@
-"""Query: the feed `results`, a whole snapshot of what each unit's page says of its result."""
+"""Query: the feed `results`, which exports each unit's result in a season to other systems.
+
+A row says which award level the unit was `granted`, which it earns `by_rules`, and what keeps it
+from the next higher one (`wanted`): too few points, its party organisation's rating, or a bar such
+as discipline. Every read returns all rows, rather than only the changed ones.
+
+`needed` is the threshold of points that the unit misses or, if it is eligible, the points with
+which it would win the last award slot. `stopped_at` is the step that it has not passed, and `says`
+explains it all in words. `layer` is the last complete stage of scoring, which gives the `total`.
+"""
 
 from collections.abc import Iterator
 from datetime import date
@@ -8,23 +17,23 @@ from ledger.aggregates.scorecard import Layer
 from ledger.kernel.terms import LAYERS
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, cut_view
-from ledger.questions.awarding.unit_result import AwardStop, result_in
+from ledger.questions.awarding.unit_result import AwardStop, unit_result_in
 from ledger.questions.organising.directory import names_in_season
-from ledger.questions.plain_words import for_officials
+from ledger.questions.plain_words import reword_for_officials
 from ledger.questions.reporting.feed_definitions.declaration import (
     SEASON,
     UNIT,
     FeedColumn,
-    declare,
+    declare_feed,
     flag,
     number,
     points,
     text,
 )
-from ledger.questions.reporting.feed_definitions.shared_columns import OF_UNIT
+from ledger.questions.reporting.feed_definitions.shared_columns import UNIT_COLUMNS
 from ledger.questions.reporting.feeds import FeedRow, whole_feed
 
-RESULTS = declare(
+RESULTS = declare_feed(
     "Kết quả của đơn vị",
     "Một đơn vị trong một năm thi đua: được gì và vì sao không được hơn, đã xét chỉ tiêu. Quy định "
     "không có khen thưởng thì mức là mức xếp loại. Mỗi lần đọc là toàn bộ danh sách.",
@@ -43,7 +52,7 @@ RESULTS = declare(
     ),
     flag("provisional", "Kết quả còn là tạm tính"),
     FeedColumn("says", "text", "Kết quả và lý do, như ở trang của đơn vị", personal=True),
-    *OF_UNIT,
+    *UNIT_COLUMNS,
     text("layer", "Mã lớp điểm của total và rank: lớp sau cùng đã chấm đủ", LAYERS),
     text("layer_name", "Tên lớp điểm đó"),
     text("stopped_at", "Bước mà đơn vị chưa qua để được mức wanted", AwardStop),
@@ -56,23 +65,28 @@ def result_rows(
 ) -> Iterator[FeedRow]:
     """Yield a row for each unit and season. Raises Unknown for an unknown season or cluster."""
     with whole_feed(ledger, "units", as_of=as_of, season=season, cluster=cluster) as snapshot:
-        units = {(str(r["season"]), str(r["unit"])): r for r in snapshot.rows}
-    reckoning = ledger.reckoning(ledger.cut(snapshot.at.position, valid_on)[0])
-    names = cache(lambda code: names_in_season(ledger, code, snapshot.at.position, valid_on))
-    for codes, unit in sorted(units.items()):
-        result = result_in(reckoning, cut_view(snapshot.at), *codes)
-        kinds = {obstacle.kind for obstacle in result.obstacles}
+        unit_rows = {(str(row["season"]), str(row["unit"])): row for row in snapshot.rows}
+    position = snapshot.as_of.position
+    cut, _ = ledger.cut(position, valid_on)
+    # A view of the events at the snapshot's position, from which the results are computed.
+    reckoning = ledger.reckoning(cut)
+    names_in = cache(lambda season_code: names_in_season(ledger, season_code, position, valid_on))
+    for (season_code, unit_code), unit_row in sorted(unit_rows.items()):
+        result = unit_result_in(reckoning, cut_view(snapshot.as_of), season_code, unit_code)
+        # The obstacles are what keeps the unit from the level `wanted`.
+        obstacle_kinds = {obstacle.kind for obstacle in result.obstacles}
+        points_to_reach = (obstacle.needed for obstacle in result.obstacles if obstacle.needed)
         yield {
             "season": result.season, "unit": result.unit,
             "total": None if result.total is None else f"{result.total:.2f}", "rank": result.rank,
             "granted": result.award if result.granted else None,
             "by_rules": result.by_rules, "wanted": result.wanted,
-            "lacks_points": "POINTS" in kinds, "lacks_rating": "RATING" in kinds,
-            "barred": "BAR" in kinds,
-            "needed": next((f"{o.needed:.2f}" for o in result.obstacles if o.needed), None),
+            "lacks_points": "POINTS" in obstacle_kinds, "lacks_rating": "RATING" in obstacle_kinds,
+            "barred": "BAR" in obstacle_kinds,
+            "needed": next((f"{points:.2f}" for points in points_to_reach), None),
             "provisional": result.provisional,
-            "says": for_officials(result.says, names(result.season)),
-            **{column.name: unit[column.name] for column in OF_UNIT},
+            "says": reword_for_officials(result.says, names_in(result.season)),
+            **{column.name: unit_row[column.name] for column in UNIT_COLUMNS},
             "layer": result.layer,
             "layer_name": result.layer and LAYERS[Layer(result.layer).value],
             "stopped_at": result.stopped_at,

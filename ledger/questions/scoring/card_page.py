@@ -27,23 +27,23 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.projections.eligibility import known_now
+from ledger.projections.eligibility import load_known_facts
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
-from ledger.questions.awarding.award_register import AwardStatus
+from ledger.questions.awarding.award_views import AwardStatus
 from ledger.questions.awarding.eligibility import Eligibility, eligibilities_at
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.organising.directory import NamesView, names_in_season
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.explanation import (
     Explanation,
     build_explanation,
     explanation,
-    in_its_cluster,
+    with_ranking_cluster,
 )
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_of_card
-from ledger.questions.scoring.scorecard import card
+from ledger.questions.scoring.scorecard import load_card
 from ledger.questions.working_year.findings.charges import ChargedCard
 from ledger.rulebook.placing import depends_on_cluster
 from ledger.rulebook.regulation import Regulation
@@ -85,7 +85,7 @@ class AwardOnCard:
     """Set if `points` were mistyped, and corrected in place since."""
 
     @property
-    def right_points(self) -> Points | None:
+    def corrected_points(self) -> Points | None:
         """The points that the unit truly had at the step."""
         return self.corrected.points if self.corrected else self.points
 
@@ -93,18 +93,18 @@ class AwardOnCard:
 class CardPage(NamedTuple):
     """Everything the page of a scorecard shows, apart from eligibility."""
 
-    explained: Explanation
-    papers: tuple[ReprimandTold, ...]
+    explanation: Explanation
+    reprimands: tuple[ReprimandTold, ...]
     disagreements: tuple[DisagreementOnCard, ...]
     awards: tuple[AwardOnCard, ...]
     names: NamesView
-    charged: ChargedCard | None = None
+    charges: ChargedCard | None = None
     history: Sequence[AnyRecorded] = ()
     """The card's own events."""
 
     def scorecard(self) -> Scorecard:
         """Return the scorecard's state, folded from `history`."""
-        stream = Scorecard.stream_id(self.explained.season, self.explained.unit)
+        stream = Scorecard.stream_id(self.explanation.season, self.explanation.unit)
         return Scorecard.folded(stream, self.history)
 
 
@@ -112,11 +112,11 @@ def card_page(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CardPage:
     """Return a scorecard with its related records. Raises `Unknown` if it did not exist yet."""
-    reading = card(ledger, season, unit, as_of, valid_on, whole=True)
+    reading = load_card(ledger, season, unit, as_of, valid_on, whole=True)
     season_stream = Season.stream_id(season)
     award_stream = Award.stream_id(season, unit)
     until = Cut(reading.cut.position)
-    around = ledger.kept.cached_result(
+    around = ledger.cache.cached_result(
         ("around cards", season),
         lambda: ledger.journal.below(
             Season.stream_prefix(),
@@ -126,12 +126,12 @@ def card_page(
         ),
         at=until.position,
     )
-    awards = ledger.kept.cached_result(
+    awards = ledger.cache.cached_result(
         award_stream,
         lambda: ledger.journal.histories([award_stream], until)[award_stream],
         at=until.position,
     )
-    papers, disagreements = ledger.kept.cached_result(
+    papers, disagreements = ledger.cache.cached_result(
         ("around a card", season, unit, valid_on),
         lambda: (
             reprimands_of_card(ledger, season, unit, reading.history, around, reading.cut),
@@ -141,13 +141,15 @@ def card_page(
         source=(len(reading.history), around),
     )
     year = Season.folded(season_stream, around.get(season_stream, ()))
-    rules = ledger.regulations.of(year, valid_on or ledger.today())
+    rules = ledger.regulations.for_season(year, valid_on or ledger.today())
     award = Award.folded(award_stream, [r for r in awards if reading.cut.keeps(r)])
     view = build_explanation(ledger, reading, season, unit, valid_on=valid_on, around=around)
     return CardPage(
-        charged=charges_of(ledger, season, unit, reading.cut) if rules.tariffs else None,
-        explained=in_its_cluster(ledger.reckoning(Cut(reading.cut.position, valid_on)), view),
-        papers=papers,
+        charges=charges_of(ledger, season, unit, reading.cut) if rules.tariffs else None,
+        explanation=with_ranking_cluster(
+            ledger.reckoning(Cut(reading.cut.position, valid_on)), view
+        ),
+        reprimands=papers,
         disagreements=disagreements,
         awards=_awards(award, rules, [r for r in reading.history if reading.cut.keeps(r)]),
         names=names_in_season(ledger, season, as_of, valid_on, known=year),
@@ -155,7 +157,7 @@ def card_page(
     )
 
 
-def card_alone(
+def card_page_fallback(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> CardPage:
     """Return the page without related records, as a fallback when their streams are damaged."""
@@ -178,7 +180,7 @@ def verdicts_on_card(
         )
         return verdicts[0] if verdicts else None
 
-    verdicts = ledger.kept.cached_result(("verdicts", season, unit, valid_on), ask, at=position)
+    verdicts = ledger.cache.cached_result(("verdicts", season, unit, valid_on), ask, at=position)
     if verdicts and depends_on_cluster(ledger.regulations.by_id(verdicts.regulation)):
         return ask()
     return verdicts
@@ -191,7 +193,7 @@ def awards_on_card(
     stream = Award.stream_id(season, unit)
     card = Scorecard.stream_id(season, unit)
     histories, _, _ = ledger.histories([stream, card], as_of, valid_on)
-    rules = rules_at_hand(ledger, season, valid_on)
+    rules = rules_for_wording(ledger, season, valid_on)
     return _awards(Award.folded(stream, histories[stream]), rules, histories[card])
 
 
@@ -230,16 +232,23 @@ def _awards(
         level, status = facts.level, cast("AwardStatus", award.status(facts.level))
         if status != "PREPARED" and type(facts) is _STEP_TO.get(status, AwardDecided):
             points = recorded.facts.verdict.points
-            right = corrected_total(points, recorded.stands_at, card)
+            correction = corrected_total(points, recorded.stands_at, card)
             by_level[level] = AwardOnCard(
-                level=level, status=status, position=position, on=on, points=points, corrected=right
+                level=level,
+                status=status,
+                position=position,
+                on=on,
+                points=points,
+                corrected=correction,
             )
         elif (
             level in by_level
             and isinstance(facts, AwardReviewFlagged)
             and position not in closed_flags
         ):
-            by_level[level] = replace(by_level[level], flagged=position, why=facts.why())
+            by_level[level] = replace(
+                by_level[level], flagged=position, why=facts.describe_change()
+            )
         elif level in by_level and isinstance(facts, AwardReviewClosed) and not facts.complaint:
             by_level[level] = replace(by_level[level], reviewed=True)
         elif level in by_level and isinstance(facts, AwardCancelled):
@@ -250,9 +259,11 @@ def _awards(
 _STEP_TO: dict[str, type] = {"NOMINATED": AwardNominated, "PROPOSED": AwardProposed}
 
 
-def recorded_of_unit(ledger: Ledger, season: str, unit: str) -> tuple[bool, bool]:
+def card_and_facts_exist(ledger: Ledger, season: str, unit: str) -> tuple[bool, bool]:
     """Return whether a unit has a scorecard in a season, and whether it has data for a verdict."""
     card = Scorecard.stream_id(season, unit)
     has_card = card in ledger.journal.streams(card)
     with ledger.glancing() as connection:
-        return has_card, has_card or unit in known_now(connection, season, [unit]).known
+        return has_card, has_card or unit in load_known_facts(
+            connection, season, [unit]
+        ).facts_by_unit

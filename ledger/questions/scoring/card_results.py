@@ -1,4 +1,8 @@
-"""Query: the cards of several units, each with what changed its points since the self-score."""
+"""Query: the scorecards of several units, each with what changed its points since self-scoring.
+
+A scorecard ("card") has layers of points: the unit's self-score, the cluster's review, the agreed
+points and the council's. It is rescaled if some criteria do not apply to its unit.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -11,8 +15,8 @@ from ledger.ledger import Ledger
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import EventTold, Moment, version_view
 from ledger.questions.scoring.explanation import restated_criterion
-from ledger.questions.scoring.scorecard import ScorecardTold, cards, scorecard_view
-from ledger.rulebook.scale import Rescaling, Summing
+from ledger.questions.scoring.scorecard import ScorecardTold, load_cards, scorecard_view
+from ledger.rulebook.scale import Rescaling, TotalCalculator
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,7 +29,7 @@ class PointsChange:
     after: Points
     event: EventTold
     restates: str | None = None
-    """If this only keeps a group's figure: the criterion whose change was already in it."""
+    """If this only keeps a group's stated subtotal: the criterion whose change it offsets."""
 
 
 class CardResult(NamedTuple):
@@ -34,7 +38,7 @@ class CardResult(NamedTuple):
     card: ScorecardTold
     rescaling: Rescaling | None
     changes: tuple[PointsChange, ...]
-    summing: Summing = Summing()
+    summing: TotalCalculator = TotalCalculator()
 
 
 def card_results(
@@ -46,7 +50,7 @@ def card_results(
     valid_on: date | None = None,
 ) -> dict[str, CardResult]:
     """Return the cards of those units that had one by then, by unit."""
-    readings = cards(ledger, season, units, as_of, valid_on)
+    readings = load_cards(ledger, season, units, as_of, valid_on)
     return {
         unit: CardResult(
             scorecard_view(reading, season, unit, valid_on),
@@ -61,6 +65,8 @@ def card_results(
 def _changes(versions: FactVersions) -> tuple[PointsChange, ...]:
     """Return the valid changes of points; a new self-score drops all but the council's."""
     changes: list[PointsChange] = []
+    # `statement` yields the postings that explain the total. One without a criterion is a
+    # self-score; a REMAINDER is a difference that belongs to no valid event.
     for row in statement([*versions.events.values()]):
         if row.criterion is None:
             changes = [change for change in changes if change.layer == "COUNCIL"]

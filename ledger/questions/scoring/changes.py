@@ -10,7 +10,12 @@ from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import join_messages
 from ledger.ledger import Ledger
 from ledger.questions.answer import Moment, no_cluster
-from ledger.questions.inspecting.event_list import EventList, ListedEvent, Wanted, whole_list
+from ledger.questions.inspecting.event_list import (
+    EventList,
+    EventListFilter,
+    ListedEvent,
+    whole_event_list,
+)
 from ledger.questions.quotations import signed_change
 from ledger.rulebook.total_line import TOTAL_LINE
 
@@ -21,11 +26,11 @@ def score_changes(
     """Return all events that changed points. Raises `Unknown` for an unknown season or cluster."""
     if cluster is not None and not ledger.state(Cluster, cluster).version:
         raise no_cluster(cluster, "cluster")
-    filters = Wanted(change="ANY", cluster=cluster)
-    return whole_list(ledger, season, filters, as_of=as_of, valid_on=valid_on)
+    filters = EventListFilter(change="ANY", cluster=cluster)
+    return whole_event_list(ledger, season, filters, as_of=as_of, valid_on=valid_on)
 
 
-def by_author(events: Iterable[ListedEvent]) -> dict[str, list[ListedEvent]]:
+def group_by_author(events: Iterable[ListedEvent]) -> dict[str, list[ListedEvent]]:
     """Return events in the order of their days, under the organisation that decided them."""
     authors = defaultdict(list)
     for event in sorted(events, key=lambda event: (event.on, event.position)):
@@ -57,7 +62,7 @@ def net_by_criterion(events: Iterable[ListedEvent]) -> str:
 
 
 def _amounts(events: Iterable[ListedEvent]) -> Iterator[tuple[str, Decimal]]:
-    """Yield the criterion and the amount of each change that is not void and no first score.
+    """Yield (criterion, amount) for each change, except voided ones and first scores.
 
     A criterion is given with its name, because clusters use the same codes for different ones.
     """

@@ -5,7 +5,7 @@ A «tariff» is a fixed deduction for a kind of fault, and a «charge» is one c
 
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.working_year.calendar import dossiers_of_season
 from ledger.questions.working_year.findings.charges import ChargedCard, charged_cards
 
@@ -16,7 +16,7 @@ def charges_of(
     """Return a unit's charges, by default now; None if no tariff has anything against it."""
     cut = cut or ledger.cut(None)[0]
     on = cut.valid_on or ledger.today()
-    if not rules_at_hand(ledger, season, on).tariffs:
+    if not rules_for_wording(ledger, season, on).tariffs:
         return None
     years = dossiers_of_season(ledger, season, cut, on, unit=unit)
     cards = (card for year in years for card in charged_cards(year) if card.unit == unit)

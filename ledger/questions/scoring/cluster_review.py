@@ -1,7 +1,7 @@
 """Query: the review (rà soát điểm) of a cluster's scorecards, with all its units side by side.
 
 The cluster's head checks the units' self-scores one criterion at a time, comparing each
-unit's result and evidence. The reviewer's to-do list (`Awaited`) is derived from the events.
+unit's result and evidence. The reviewer's to-do list (`ReviewTask`) is derived from the events.
 
 A «figure» is a number of points, and an «act» is a command. An «issue» is a version of a
 criteria table. Points may be stated for a whole group of criteria; the «rest» is the
@@ -18,16 +18,22 @@ from typing import NamedTuple
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.evidence import Evidence, EvidenceProvided
-from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, SelfScoreSubmitted, head_alone
+from ledger.aggregates.scorecard import (
+    CardStage,
+    Layer,
+    Scorecard,
+    SelfScoreSubmitted,
+    head_only_changes,
+)
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef, Points, viet, viet_signed, viet_whole
 from ledger.ledger import Ledger
-from ledger.projections.rosters import places
+from ledger.projections.rosters import season_members
 from ledger.questions.answer import Answer, cut_view, no_cluster, season_at
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.scoring.charges import charges_of
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster
@@ -44,7 +50,7 @@ _OPEN = frozenset({CardStage.REVIEW, CardStage.REVIEWED})
 
 @dataclass(frozen=True, kw_only=True)
 class ReviewedUnit:
-    """A member of the cluster: how far its card is, its total now, and whether it leads."""
+    """A member unit; `leads` is its leader's title, `lacking` counts its unscored criteria."""
 
     unit: str
     stage: CardStage
@@ -62,7 +68,7 @@ class ReviewedFigure(NamedTuple):
     """What the code means on the unit's card, if that is not the criterion of the row."""
 
     @property
-    def moved(self) -> bool:
+    def is_changed(self) -> bool:
         """Return whether somebody has set other points than the unit's."""
         return self.now is not None and self.own is not None and self.now != self.own
 
@@ -75,13 +81,13 @@ class ReviewedRow:
     figures: Mapping[str, ReviewedFigure]
 
     @property
-    def heading(self) -> bool:
+    def is_heading(self) -> bool:
         """Return whether it only groups others."""
         return self.criterion.type is None
 
 
 @dataclass(frozen=True, kw_only=True)
-class Awaited:
+class ReviewTask:
     """Something to look at before the review can be completed, and the act that settles it."""
 
     says: str
@@ -103,9 +109,10 @@ class UnitOnCriterion:
     measured: str | None = None
     note: str | None = None
     evidence: tuple[DocumentRef, ...] = ()
+    # Evidence that was provided separately; `evidence` came with the self-score.
     handed: tuple[DocumentRef, ...] = ()
     itemising: str = ""
-    """What must be asked before the points are changed, if a figure is stated above them."""
+    """If an enclosing group has a rest: the question whether a change is already part of it."""
     explained: int | None = None
     """The event of an explanation that is not answered yet."""
 
@@ -117,15 +124,15 @@ class ClusterReview(Answer):
     cluster: str
     units: tuple[ReviewedUnit, ...]
     rows: tuple[ReviewedRow, ...]
-    awaited: tuple[Awaited, ...]
+    awaited: tuple[ReviewTask, ...]
     criterion: Criterion | None = None
     open: tuple[UnitOnCriterion, ...] = ()
     rests: Mapping[str, Mapping[str, Points]] = {}
     """By name and unit, what the figures stated for groups differ by from their criteria."""
 
-    def beside(self, step: int) -> str | None:
+    def neighbour_criterion(self, step: int) -> str | None:
         """Return the criterion `step` rows from the selected one; None beyond either end."""
-        leaves = [row.criterion.code for row in self.rows if not row.heading]
+        leaves = [row.criterion.code for row in self.rows if not row.is_heading]
         if self.criterion is None or self.criterion.code not in leaves:
             return None
         index = leaves.index(self.criterion.code) + step
@@ -144,7 +151,7 @@ def cluster_review(
     state = ledger.state(Cluster, cluster, until=cut)
     if not state.version:
         raise no_cluster(cluster)
-    members = [m.unit for m in places(state, year) if m.left_on is None]
+    members = [m.unit for m in season_members(state, year) if m.left_on is None]
     cards = _cards(ledger, season, members, cut)
     table, on_cards = _tables(ledger, season, cluster, cards, cut)
     open_criterion = table.get(criterion or "")
@@ -167,6 +174,7 @@ def cluster_review(
             unit: _with_group(card, open_criterion.code, on_cards.get(unit, {}))
             for unit, card in cards.items()
         }
+    open_row = _row(open_criterion, cards, on_cards) if open_criterion else None
     return ClusterReview(
         as_of=cut_view(moment),
         season=season,
@@ -177,7 +185,7 @@ def cluster_review(
                 stage=card.stage,
                 leads=_leads(state, unit, ledger.today(), season),
                 total=card.total,
-                lacking=len(card.sum(Layer.COUNCIL)[1]),
+                lacking=len(_unscored_criteria(card, Layer.COUNCIL)),
             )
             for unit, card in cards.items()
         ),
@@ -185,17 +193,19 @@ def cluster_review(
         awaited=tuple(_open_tasks(ledger, season, cluster, cards)),
         criterion=open_criterion,
         rests=dict(sorted(rests.items())),
-        open=tuple(
-            _units_on_criterion(ledger, season, cards, _row(open_criterion, cards, on_cards), cut)
-        )
-        if open_criterion
-        else (),
+        open=tuple(_units_on_criterion(ledger, season, cards, open_row, cut)) if open_row else (),
     )
+
+
+def _unscored_criteria(card: Scorecard, layer: Layer) -> tuple[str, ...]:
+    _, codes = card.total_and_missing(layer)
+    return codes
 
 
 def _cards(ledger: Ledger, season: str, members: Sequence[str], cut: Cut) -> dict[str, Scorecard]:
     streams = [Scorecard.stream_id(season, unit) for unit in members]
-    return {card.code(2): card for card in ledger.states_of(Scorecard, streams, cut)}
+    cards = ledger.states_of(Scorecard, streams, cut)
+    return {card.unit: card for card in cards}
 
 
 def _tables(
@@ -222,13 +232,19 @@ def _tables(
             for number, issue in criteria_set.sets.items()
         }
         on_cards |= {unit: tables.get(number, {}) for unit, number in versions.items()}
-        for number in sorted({*versions.values()}, reverse=True) or [criteria_set.latest]:
+        versions_in_use = sorted({*versions.values()}, reverse=True)
+        for number in versions_in_use or [criteria_set.latest_version]:
             for code, row in tables.get(number, {}).items():
+                # A heading has no `type`, and gives way to a scored criterion with its code.
                 if code not in by_code or (by_code[code].type is None and row.type is not None):
                     by_code[code] = row
     for card in (card for card in cards.values() if card.is_total_only):
         by_code[TOTAL_LINE] = Criterion(
-            code=TOTAL_LINE, name=TOTAL_NAME, max=card.scale.top, type="graded", scored_by="HEAD"
+            code=TOTAL_LINE,
+            name=TOTAL_NAME,
+            max=card.scale.highest_total,
+            type="graded",
+            scored_by="HEAD",
         )
     return by_code, on_cards
 
@@ -238,7 +254,9 @@ def _with_group(card: Scorecard, group: str, table: _Table) -> Scorecard:
     if group in card.leaves:
         return card
     below = {*codes_under({code: row.parent for code, row in table.items()}, group)}
-    return card.knowing(group, tuple(c for c in card.leaves if c in below or group == TOTAL_LINE))
+    return card.with_group(
+        group, tuple(c for c in card.leaves if c in below or group == TOTAL_LINE)
+    )
 
 
 def _leads(cluster: Cluster, unit: str, today: date, season: str) -> str | None:
@@ -271,28 +289,30 @@ def _row(
 
 def _open_tasks(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
-) -> Iterator[Awaited]:
+) -> Iterator[ReviewTask]:
     """Yield the reviewer's open tasks, in the order of the review procedure."""
-    scoring = rules_at_hand(ledger, season).scoring
+    scoring = rules_for_wording(ledger, season).scoring
     if scoring.self:
-        yield from _not_sent(ledger, season, cluster, cards)
+        yield from _missing_self_scores(ledger, season, cluster, cards)
     else:
         unscored_units = (unit for unit, card in cards.items() if card.stage in _NOT_SENT)
         yield from (
-            Awaited(says="chưa chấm", unit=unit, act="scorecard.enter") for unit in unscored_units
+            ReviewTask(says="chưa chấm", unit=unit, act="scorecard.enter")
+            for unit in unscored_units
         )
     if submitted_cards := [card for card in cards.values() if card.stage is CardStage.SUBMITTED]:
         says = f"{len(submitted_cards)} phiếu đã gửi, chưa mở rà soát"
-        yield Awaited(says=says, act="cluster.open-reviews")
+        yield ReviewTask(says=says, act="cluster.open-reviews")
     yield from _reprimands(ledger, season, cluster)
-    for unit, card in cards.items() if rules_at_hand(ledger, season).tariffs else ():
-        charges = charges_of(ledger, season, unit) if card.stage in _OPEN else None
-        if charges and charges.to_apply:
-            says = f"còn {viet(charges.to_apply)} điểm chưa trừ theo mức quy định"
-            yield Awaited(says=says, unit=unit, act="scorecard.adjust")
+    if rules_for_wording(ledger, season).tariffs:  # it deducts points at fixed rates
+        for unit, card in cards.items():
+            charges = charges_of(ledger, season, unit) if card.stage in _OPEN else None
+            if charges and charges.to_apply:
+                says = f"còn {viet(charges.to_apply)} điểm chưa trừ theo mức quy định"
+                yield ReviewTask(says=says, unit=unit, act="scorecard.adjust")
     for unit, card in cards.items():
         for position, criterion in _open_explanations(card).items():
-            yield Awaited(
+            yield ReviewTask(
                 says="đơn vị đã giải trình, chưa trả lời", unit=unit, criterion=criterion,
                 act="scorecard.answer-explanation", asked={"explanation": position},
             )  # fmt: skip
@@ -301,7 +321,7 @@ def _open_tasks(
     yield from _next_steps(cards)
 
 
-def days_to_send(ledger: Ledger, season: str, cluster: str) -> dict[str | None, date]:
+def self_score_deadlines(ledger: Ledger, season: str, cluster: str) -> dict[str | None, date]:
     """Return by unit the last day for its self-score, if that has not passed."""
     duties = (
         duty
@@ -311,25 +331,25 @@ def days_to_send(ledger: Ledger, season: str, cluster: str) -> dict[str | None, 
     return {duty.unit: duty.due for duty in duties if duty.due and duty.due >= ledger.today()}
 
 
-def _not_sent(
+def _missing_self_scores(
     ledger: Ledger, season: str, cluster: str, cards: Mapping[str, Scorecard]
-) -> Iterator[Awaited]:
+) -> Iterator[ReviewTask]:
     """Yield a task for each missing self-score; it can be marked missed only after its deadline."""
-    last_days = days_to_send(ledger, season, cluster)
+    last_days = self_score_deadlines(ledger, season, cluster)
     for unit, card in cards.items():
         if card.stage in _NOT_SENT:
             if due := last_days.get(unit):
-                yield Awaited(says=f"chưa gửi điểm tự chấm, hạn {due:%d/%m/%Y}", unit=unit)
+                yield ReviewTask(says=f"chưa gửi điểm tự chấm, hạn {due:%d/%m/%Y}", unit=unit)
             else:
                 says = "chưa gửi điểm tự chấm; ghi nhận là không gửi"
-                yield Awaited(says=says, unit=unit, act="scorecard.miss")
+                yield ReviewTask(says=says, unit=unit, act="scorecard.miss")
 
 
-def _unconfirmed_changes(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
-    """Yield the units whose points the head changed without the deputy."""
+def _unconfirmed_changes(cards: Mapping[str, Scorecard]) -> Iterator[ReviewTask]:
+    """Yield a task for each unit with changes by the head that await the deputy's consent."""
     for unit, card in cards.items():
-        if waiting := head_alone(card.past).waiting:
-            yield Awaited(
+        if waiting := head_only_changes(card.past).unconfirmed:
+            yield ReviewTask(
                 says=f"cụm, khối phó chưa xác nhận {len(waiting)} thay đổi của cụm, khối trưởng",
                 unit=unit, act="cluster.confirm-changes", asked={"units": unit},
             )  # fmt: skip
@@ -342,8 +362,8 @@ _REPRIMANDS = {
 }
 
 
-def _reprimands(ledger: Ledger, season: str, cluster: str) -> Iterator[Awaited]:
-    """Yield the reprimands whose points the head has yet to take or give back."""
+def _reprimands(ledger: Ledger, season: str, cluster: str) -> Iterator[ReviewTask]:
+    """Yield a task for each reprimand whose points the head has yet to deduct or refund."""
     for paper in reprimands(ledger, season, cluster=cluster).papers:
         if paper.turn != "HEAD":
             continue
@@ -356,62 +376,63 @@ def _reprimands(ledger: Ledger, season: str, cluster: str) -> Iterator[Awaited]:
             }
         if paper.season != season:
             arguments["batch_season"] = paper.season
-        arguments = {"withdrawal": str(paper.withdrawal)} if paper.withdrawal else arguments
-        yield Awaited(
+        if paper.withdrawal:
+            arguments = {"withdrawal": str(paper.withdrawal)}
+        yield ReviewTask(
             says=f"{paper.document.printed} {says}", unit=paper.unit, act=act, asked=arguments
         )
 
 
 def _open_explanations(card: Scorecard) -> dict[int, str]:
-    """Return the explanations that nobody has answered: the criterion of each, by position."""
+    """Map each unanswered explanation's position to its criterion; empty outside the review."""
     return card.open_explanations if card.stage in _OPEN else {}
 
 
-def _missing_points(cards: Mapping[str, Scorecard], reviewer: str) -> Iterator[Awaited]:
-    """Yield the criteria without points, with who scores them and for how many units."""
+def _missing_points(cards: Mapping[str, Scorecard], reviewer: str) -> Iterator[ReviewTask]:
+    """Yield one task for each scorer, listing its unscored criteria on cards under review."""
     units: dict[str, dict[str, int]] = defaultdict(lambda: defaultdict(int))
     for card in cards.values():
         if card.stage in _OPEN:
-            for criterion in card.sum(Layer.REVIEW)[1]:
+            for criterion in _unscored_criteria(card, Layer.REVIEW):
                 role = card.leaves[criterion].scored_by
                 units[reviewer if role == "HEAD" else role][criterion] += 1
     for scorer, criteria in units.items():
         says = f"chưa chấm cho {max(criteria.values())} đơn vị"
         act = "cluster.score" if scorer == reviewer else None
         scorer_name = _SCORERS.get(scorer, scorer)
-        yield Awaited(says=f"{', '.join(criteria)}: {scorer_name} {says}", act=act)
+        yield ReviewTask(says=f"{', '.join(criteria)}: {scorer_name} {says}", act=act)
 
 
 _SCORERS = {"HEAD": "cụm, khối trưởng", "STANDING_BODY": "Thường trực Hội đồng", "SELF": "đơn vị"}
 
 
-def _next_steps(cards: Mapping[str, Scorecard]) -> Iterator[Awaited]:
+def _next_steps(cards: Mapping[str, Scorecard]) -> Iterator[ReviewTask]:
     """Yield the steps that can be taken for the whole cluster now."""
     at_work = [card for card in cards.values() if card.stage is CardStage.REVIEW]
-    if complete_cards := [card for card in at_work if not card.sum(Layer.REVIEW)[1]]:
+    if complete_cards := [card for card in at_work if not _unscored_criteria(card, Layer.REVIEW)]:
         says = f"{len(complete_cards)} phiếu đã đủ điểm, có thể hoàn thành rà soát"
-        yield Awaited(says=says, act="cluster.complete-reviews")
+        yield ReviewTask(says=says, act="cluster.complete-reviews")
     reviewed_cards = [card for card in cards.values() if card.stage is CardStage.REVIEWED]
     if unnotified_cards := [card for card in reviewed_cards if card.notified_at != card.figures_at]:
         says = f"{len(unnotified_cards)} phiếu đã rà soát xong, chưa thông báo kết quả"
-        yield Awaited(says=says, act="cluster.notify-results")
+        yield ReviewTask(says=says, act="cluster.notify-results")
 
 
 def _units_on_criterion(
     ledger: Ledger, season: str, cards: Mapping[str, Scorecard], row: ReviewedRow, cut: Cut
 ) -> Iterator[UnitOnCriterion]:
-    """Yield what every unit says about a criterion, with its notes, which may have been erased."""
+    """Yield each unit's points, result, note and evidence on the criterion of `row`."""
     criterion = row.criterion.code
     evidence = ledger.journal.histories([Evidence.stream_id(season, unit) for unit in cards], cut)
     submissions = {unit: _submission(card) for unit, card in cards.items()}
-    full_events = ledger.journal.chosen([r.position for r in submissions.values() if r is not None])
+    full_events = ledger.journal.events_at(
+        [r.position for r in submissions.values() if r is not None]
+    )
     notes = {r.stream.rpartition("/")[2]: r.facts.notes for r in full_events}
     for unit, card in cards.items():
         submission = submissions[unit]
         leaf = card.leaves.get(criterion)
         leaf = card.leaf_or_group(criterion) if criterion in card.groups else leaf
-        stated_groups = card.unitemised_groups(criterion, Layer.COUNCIL)[:1] if leaf else ()
-        rests = ((g, viet_signed(card.figures(Layer.COUNCIL)[rest_of(g)])) for g in stated_groups)
         lines = submission.facts.lines if submission else ()
         line = next((row for row in lines if row.criterion == criterion), None)
         explanations = [
@@ -428,9 +449,17 @@ def _units_on_criterion(
             handed=tuple(
                 _provided_documents(evidence[Evidence.stream_id(season, unit)], criterion)
             ),
-            itemising="".join(itemises_question(*rest) for rest in rests),
+            itemising=_itemising_question(card, criterion) if leaf else "",
             explained=max(explanations, default=None),
         )
+
+
+def _itemising_question(card: Scorecard, criterion: str) -> str:
+    """Ask whether the innermost rest around `criterion` includes a change; "" if there is none."""
+    if not (groups := card.unitemised_groups(criterion, Layer.COUNCIL)):
+        return ""
+    group = groups[0]
+    return itemises_question(group, viet_signed(card.figures(Layer.COUNCIL)[rest_of(group)]))
 
 
 def _submission(card: Scorecard) -> AnyRecorded | None:

@@ -43,7 +43,7 @@ FIELDS = {
     "rewards": phrase("đối chiếu với"),
 }
 
-OF_SET = {
+SET_FIELDS = {
     "units": phrase("đơn vị áp dụng"),
     "bonus_inside": phrase("điểm thưởng"),
     "not_applicable": phrase("tiêu chí không áp dụng"),
@@ -134,16 +134,11 @@ def comparison(
 def _compare_sets(old: CriteriaSetIssued, new: CriteriaSetIssued) -> Iterator[FieldCompared]:
     """Yield the differences between two sets as a whole."""
     versions = [issue.model_dump(mode="json") for issue in (old, new)]
-    for name, viet_name in OF_SET.items():
+    for name, viet_name in SET_FIELDS.items():
         before, after = (fields[name] for fields in versions)
         if before != after:
-            says = join_messages(
-                ": ",
-                [
-                    viet_name,
-                    join_messages(" → ", [_set_field_text(old, name), _set_field_text(new, name)]),
-                ],
-            )
+            change = join_messages(" → ", [_set_field_text(old, name), _set_field_text(new, name)])
+            says = join_messages(": ", [viet_name, change])
             yield FieldCompared(field=name, before=before, after=after, says=says)
 
 
@@ -166,14 +161,8 @@ def _compare_criteria(
     rows = []
     for code, criterion in new.items():
         if code not in old:
-            rows.append(
-                _row(
-                    criterion,
-                    ("ADDED",),
-                    (),
-                    phrase("thêm: {criterion}", criterion=_in_words(criterion)),
-                )
-            )
+            says = phrase("thêm: {criterion}", criterion=_in_words(criterion))
+            rows.append(_row(criterion, ("ADDED",), (), says))
         elif row := _compare_criterion(old[code], criterion, is_reordered=code in moved_codes):
             rows.append(row)
     rows += [

@@ -31,7 +31,7 @@ def criteria_source(ledger: Ledger, season: str, cluster: str, group: str) -> Cr
     )
     for candidate in (season, *before):
         sets = ledger.states(CriteriaSet, candidate, cluster).values()
-        tables = {s.code(3): s.sets[s.latest] for s in sets if s.latest}
+        tables = {s.code(3): s.sets[s.latest_version] for s in sets if s.latest_version}
         if candidate == season:
             tables = {code: table for code, table in tables.items() if code == group}
         if tables:

@@ -1,8 +1,10 @@
-"""Query: does the same matter cost a unit both points and an award (R-20)?
+"""Query: does the same reprimand cost a unit both points and an award?
 
-A reprimand costs points under the criteria. It lowers an award only if the council also finds a
-shortcoming, and both may be right. The council sees the double effect before it decides. The
-finding and the unit's eligibility show it permanently.
+A reprimand (`paper`) is a document that criticises a unit, and its "application" is the event that
+deducts points for it. It lowers an award only if the council also records a "finding" of a
+shortcoming (interpretation R-20 of the regulation). Both may be justified, so this query lets the
+council see the double effect before it decides. The finding and the unit's eligibility show it
+permanently. `before` and `after` are the unit's award verdicts without and with the finding.
 """
 
 from datetime import date
@@ -81,12 +83,16 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
             valid_on=valid_on,
         ),
     )
-    (case,) = [u for u in outcome.units if u.unit == unit]
+    (case,) = [compared_unit for compared_unit in outcome.units if compared_unit.unit == unit]
+    # A reprimand's cost can be uncertain: it lies between `points_least` and `points_most`.
+    # Its application is left out if it certainly costs nothing now.
     application = paper.application if paper.points_most else None
-    points_lost = paper.points_lost
-    costs = double_effects(ledger, season, unit, Cut(listing.as_of.position, valid_on))
+    cut = Cut(listing.as_of.position, valid_on)
+    # The recorded findings that cite this reprimand already. Both are identified by position.
     findings = [
-        position for position, cost in costs.items() if application and application.position in cost
+        finding
+        for finding, cited_deductions in double_effects(ledger, season, unit, cut).items()
+        if application and application.position in cited_deductions
     ]
     return DoubleEffect(
         as_of=listing.as_of,
@@ -95,7 +101,7 @@ def double_effect(  # noqa: PLR0913 — each is a parameter of the question
         unit=unit,
         paper=paper,
         shortcoming=shortcoming,
-        lost=points_lost,
+        lost=paper.points_lost,
         applications=(application.position,) if application else (),
         findings=tuple(findings),
         before=case.before,
@@ -110,7 +116,11 @@ def _says(
     before: Case,
     after: Case,
 ) -> str:
-    """Return the double effect in one sentence."""
+    """Return the double effect in one Vietnamese sentence.
+
+    For example: "Document 12 has cost the unit 2 points; a finding of … will also lower the award".
+    Otherwise it "has cost no points yet", or the finding "will lower no award beyond today's".
+    """
     least, most = paper.points_least, paper.points_most
     cost = phrase(
         "{paper} chưa trừ điểm" if not most
@@ -118,11 +128,12 @@ def _says(
         else "{paper} đã trừ từ {least} đến {most} điểm của đơn vị",
         paper=paper.document.printed, least=least, most=most,
     )  # fmt: skip
-    changed_awards = [
+    awards_that_change = [
         old.requested
         for old, new in zip(before.verdicts, after.verdicts, strict=True)
         if old.award != new.award
     ]
+    # A built-in (`SHIPPED`) regulation lowers the award "by one level". For others, say no amount.
     award_name = (
         phrase("một mức khen thưởng")
         if after.regulation in SHIPPED
@@ -133,5 +144,5 @@ def _says(
         "{cost}; kết luận {shortcoming} sẽ {effect}",
         cost=cost,
         shortcoming=phrase(SHORTCOMINGS[shortcoming]),
-        effect=lowers if changed_awards else phrase("không hạ thêm mức nào so với hiện nay"),
+        effect=lowers if awards_that_change else phrase("không hạ thêm mức nào so với hiện nay"),
     )

@@ -20,32 +20,30 @@ from typing import Annotated
 
 from pydantic import Field
 
-from ledger.aggregates.dispute import CouncilDecisionIssued
-from ledger.aggregates.evidence import EvidenceProvided
-from ledger.aggregates.paper import (
+from ledger.aggregates.document_register import (
     DocumentCorrected,
     DocumentRecalled,
     DocumentReplaced,
     PaperRegister,
-    same_paper,
+    is_same_document,
 )
+from ledger.aggregates.evidence import EvidenceProvided
 from ledger.aggregates.reprimand import (
     ReprimandBatch,
-    ReprimandBatchForwarded,
     ReprimandDocumentWithdrawn,
 )
 from ledger.aggregates.scorecard import (
     CouncilScoreDetermined,
-    CriterionAdjusted,
     CriterionScored,
-    LineRecomputed,
-    RecomputationFlagged,
-    ReprimandApplied,
-    ReprimandReversed,
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import LineMovement, is_early, lines_set, movements
+from ledger.aggregates.scorecard.movements import (
+    LineMovement,
+    is_early_decision,
+    line_movements,
+    movements,
+)
 from ledger.aggregates.scorecard.statement import POSTING_KINDS, Posting, PostingKind, statement
 from ledger.journal.checking.checked_reads import Damaged, sound_histories
 from ledger.journal.journal import Cut
@@ -58,7 +56,7 @@ from ledger.kernel.values import VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
 from ledger.projections.reprimand_citations import rests_on
 from ledger.projections.rosters import clusters_by_unit
-from ledger.projections.versions import GRACE, FactVersions, as_corrected
+from ledger.projections.versions import GRACE, FactVersions
 from ledger.questions.answer import (
     Answer,
     By,
@@ -70,36 +68,24 @@ from ledger.questions.answer import (
     version_view,
 )
 from ledger.questions.inspecting.proof import ProofTold, proof_view
+from ledger.questions.scoring.change_causes import Cause, causes_of
 from ledger.questions.scoring.scorecard import (
     CardHistory,
     LayerPoints,
     LineTold,
     ScaleCut,
     TotalParts,
-    card,
+    load_card,
     names_of_lines,
     scorecard_view,
     with_scale,
 )
 from ledger.rulebook.formulas import Computed
-from ledger.rulebook.scale import NOTHING, Scale
+from ledger.rulebook.scale import ZERO_POINTS, Scale
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import group_of_rest, stated_name
 
-MOVED_BY_OTHERS = (LineRecomputed, RecomputationFlagged)
-"""The event types through which another unit's result changes a scorecard."""
 _FIRST_POINTS = (SelfScoreSubmitted.topic, CriterionScored.topic)
-
-
-@dataclass(frozen=True, kw_only=True)
-class Cause:
-    """Another event that caused a change of points."""
-
-    position: int
-    stream: str
-    says: str
-    reprimands: tuple[str, ...] = ()
-    """If the cause is a batch of reprimands: the documents in it that points were deducted for."""
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
@@ -172,8 +158,8 @@ class TotalStep:
     says: str
     delta: Points
     total: Points
-    amount: Points = NOTHING
-    remainder: Points = NOTHING
+    amount: Points = ZERO_POINTS
+    remainder: Points = ZERO_POINTS
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
@@ -265,7 +251,7 @@ def explanation(
 
     Raises `Unknown` if there is no such scorecard or criterion.
     """
-    card_history = card(ledger, season, unit, as_of, valid_on, whole=True)
+    card_history = load_card(ledger, season, unit, as_of, valid_on, whole=True)
     return build_explanation(ledger, card_history, season, unit, criterion, valid_on=valid_on)
 
 
@@ -288,8 +274,8 @@ def build_explanation(
     plain = with_scale(ledger, scorecard_view(card_history, season, unit, valid_on))
     criterion = criterion and (group_of_rest(criterion) or criterion)
     versions = FactVersions(card_history.history, ledger.journal)
-    card_history = card_history._replace(history=(*versions.listed(),))
-    causes = _causes(ledger, card_history, around or {})
+    card_history = card_history._replace(history=(*versions.visible_history(),))
+    causes = causes_of(ledger, card_history, around or {})
     evidence = _evidence(FactVersions(card_history.evidence, ledger.journal))
     papers, notes = _self_score_papers_and_notes(card_history.history)
     moves = movements(Scorecard.stream_id(season, unit), card_history.history)
@@ -319,7 +305,7 @@ def build_explanation(
     cites = papers or any(step.documents for step in views.values())
     fates = _document_changes(ledger, card_history.cut, unit) if cites else ()
     return Explanation(
-        as_of=cut_view(card_history.at),
+        as_of=cut_view(card_history.as_of),
         valid_on=valid_on,
         **{name: getattr(plain, name) for name in _SHARED},
         lines=lines,
@@ -361,9 +347,11 @@ def _trace_steps(
         numbers = vars(recorded.facts).get("cited_numbers") or ()
         for layer, code, before, after, computation in moves:
             is_valid = not fields["voided_by"]
-            if is_valid and layer == "COUNCIL" and (code in decided_at or is_early(recorded.facts)):
+            is_council_step = is_valid and layer == "COUNCIL"
+            if is_council_step and (code in decided_at or is_early_decision(recorded.facts)):
                 decided_at[code] = position
-            if criterion is None or code == criterion or position not in views:
+            is_requested = criterion is None or code == criterion
+            if is_requested or position not in views:  # the statement needs a view of each event
                 views[position] = FigureStep(
                     layer=layer, criterion=code, before=before, after=after, computed=computation,
                     causes=step_causes, cited_numbers=numbers,
@@ -381,7 +369,7 @@ def restated_criterion(facts: Event, code: str) -> str | None:
     return vars(facts).get("restates")
 
 
-def in_its_cluster(reckoning: Reckoning, card: Explanation) -> Explanation:
+def with_ranking_cluster(reckoning: Reckoning, card: Explanation) -> Explanation:
     """Return the explanation with `cluster` set to the cluster in which the unit is ranked.
 
     That can differ from the cluster whose criteria the scorecard uses.
@@ -390,7 +378,7 @@ def in_its_cluster(reckoning: Reckoning, card: Explanation) -> Explanation:
     return card if cluster == card.cluster else card.model_copy(update={"cluster": cluster})
 
 
-def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
+def commonly_cited_documents(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
     """Return the documents that the self-score cites as evidence for over half of the criteria.
 
     They can then be shown once, rather than beside each criterion.
@@ -400,7 +388,7 @@ def named_for_most(lines: Sequence[LineExplained]) -> tuple[DocumentRef, ...]:
     return tuple(document for document, times in counts.items() if times > half)
 
 
-def entered_late(event: EventTold) -> date | None:
+def late_entry_day(event: EventTold) -> date | None:
     """Return the date on which an event was first entered, if it was entered late.
 
     Returns None if that was no more than `GRACE` (two weeks) after its effective date.
@@ -424,17 +412,18 @@ def _posting_view(
     row.restates = restated_criterion(event.facts, code or "")
     row.author = None if kind == "RECOMPUTATION" else step.author
     row.reason, row.documents, row.reprimands = step.reason, step.documents, step.reprimands
-    row.entered_on = entered_late(step)
+    row.entered_on = late_entry_day(step)
     if not fates:
         return row
     reprimand_papers = [DocumentRef(printed=title) for title in row.reprimands]
 
     def is_withdrawal_of_its_paper(fate: AnyRecorded) -> bool:
         facts = fate.facts
-        if type(facts) is not ReprimandDocumentWithdrawn or (kind == "CHANGE" and after > before):
+        raises_points = kind == "CHANGE" and after > before  # so it is no deduction to take back
+        if type(facts) is not ReprimandDocumentWithdrawn or raises_points:
             return False
         return rests_on(event, facts.withdrawn) or any(
-            same_paper(paper, facts.withdrawn) for paper in reprimand_papers
+            is_same_document(paper, facts.withdrawn) for paper in reprimand_papers
         )
 
     row.withdrawals = tuple(event_view(fate) for fate in fates if is_withdrawal_of_its_paper(fate))
@@ -443,7 +432,8 @@ def _posting_view(
         for fate in fates
         if isinstance(fate.facts, DocumentRecalled | DocumentReplaced | DocumentCorrected)
         if any(
-            same_paper(paper, fate.facts.document) for paper in (*row.documents, *reprimand_papers)
+            is_same_document(paper, fate.facts.document)
+            for paper in (*row.documents, *reprimand_papers)
         )
     )
     return row
@@ -493,14 +483,14 @@ def _total_steps(
         )  # fmt: skip
 
 
-def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
+def historical_totals(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     """Return the totals that a scorecard had over time, including the changes voided since.
 
     They are in recorded order. An error declaration is a change too: to the total without the
     voided event, or with it restored. It names the criterion if that event set only one. The total
     of a voided self-score remains until the next one is submitted.
     """
-    history = FactVersions(history).listed(with_undone=False)
+    history = FactVersions(history).visible_history(with_undone=False)
     by_position = {r.position: r for r in history}
     steps: list[TotalStep] = []
     declarations = [n for n, r in enumerate(history) if isinstance(r.facts, EnteredInError)]
@@ -508,12 +498,12 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
     # declarations, and recompute the totals as they were known at the end of each segment.
     for begin, end in pairwise([-1, *declarations, len(history)]):
         steps_then = [*_total_steps(statement(history[:end]), lambda r: r.facts.words())]
-        declared_at = history[begin].position if begin >= 0 else 0
+        declared_at = history[begin].position if begin >= 0 else 0  # 0 in the first segment
         target = by_position[declared_at].facts if declared_at else None
         # A declaration may void another one. Follow the chain to the event voided or restored.
         while isinstance(target, EnteredInError):
             target = by_position[target.position].facts
-        lines = lines_set(target) if target else ()
+        lines = line_movements(target) if target else ()
         # The last of these is the total just after the declaration.
         remaining_totals = [
             step.total for step in steps_then if by_position[step.position].stands_at < declared_at
@@ -541,7 +531,7 @@ def way_as_it_was(history: Sequence[AnyRecorded]) -> list[TotalStep]:
 def _evidence(versions: FactVersions) -> dict[str, list[EventTold]]:
     """Return the evidence that other offices provided, by criterion. It changes no points."""
     by_criterion: dict[str, list[EventTold]] = {}
-    for recorded in versions.listed():
+    for recorded in versions.visible_history():
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
             by_criterion.setdefault(facts.criterion, []).append(version_view(recorded, versions))
@@ -557,131 +547,3 @@ def _self_score_papers_and_notes(
             papers = {line.criterion: line.evidence for line in facts.lines if line.evidence}
             return papers, {note.criterion: note.note for note in facts.notes}
     return {}, {}
-
-
-def _causes(
-    ledger: Ledger, card_history: CardHistory, around: Mapping[str, Sequence[AnyRecorded]]
-) -> dict[int, tuple[Cause, ...]]:
-    """Return the events, from any stream, that caused each change of points, by its position.
-
-    A cause is, for example, a council decision, a batch of reprimands or another unit's result.
-    """
-    changes = [event for event in card_history.history if _can_have_cause(event.facts)]
-    if not changes:
-        return {}
-    elsewhere = _cited_histories(ledger, changes, card_history.cut, around)
-    on_card = {event.position: event for event in card_history.history}
-    movers = [
-        event.facts.because_of for event in changes if isinstance(event.facts, MOVED_BY_OTHERS)
-    ]
-    moving = {event.position: event for event in ledger.journal.chosen(movers)} if movers else {}
-    withdrawals = _cited_withdrawals(ledger, changes, card_history.cut)
-    causes: dict[int, tuple[Cause, ...]] = {}
-    for recorded in changes:
-        sources: list[AnyRecorded] = []
-        facts = recorded.facts
-        if isinstance(facts, CouncilScoreDetermined) and facts.dispute:
-            decisions = [
-                event
-                for event in elsewhere[facts.dispute]
-                if isinstance(event.facts, CouncilDecisionIssued) and event.order < recorded.order
-            ]
-            sources += decisions[-1:]
-        if isinstance(facts, ReprimandApplied):
-            sources += [
-                event
-                for event in elsewhere[facts.reprimand]
-                if isinstance(event.facts, ReprimandBatchForwarded)
-            ]
-        if isinstance(facts, MOVED_BY_OTHERS) and facts.because_of in moving:
-            sources.append(moving[facts.because_of])
-        if isinstance(facts, CouncilScoreDetermined):
-            cited_batches = dict.fromkeys(c.batch for c in facts.reprimands)
-            sources += [
-                event
-                for batch in cited_batches
-                for event in elsewhere[batch]
-                if isinstance(event.facts, ReprimandBatchForwarded)
-            ]
-            sources += [withdrawals[p] for p in facts.relies_on if p in withdrawals]
-        if isinstance(facts, ReprimandReversed) and facts.withdrawal in withdrawals:
-            sources.append(withdrawals[facts.withdrawal])
-        if isinstance(facts, CriterionAdjusted) and facts.explanation in on_card:
-            sources.append(on_card[facts.explanation])
-        if sources:
-            causes[recorded.position] = tuple(
-                Cause(
-                    position=event.position,
-                    stream=event.stream,
-                    says=event.facts.words(),
-                    reprimands=_deducted_reprimands(facts, event),
-                )
-                for event in sources
-            )
-    return causes
-
-
-def _cited_histories(
-    ledger: Ledger,
-    changes: Sequence[AnyRecorded],
-    cut: Cut,
-    around: Mapping[str, Sequence[AnyRecorded]],
-) -> dict[str, Sequence[AnyRecorded]]:
-    """Return the corrected histories of the disagreements and batches that `changes` cite."""
-    cited_streams: set[str] = set()
-    for facts in (event.facts for event in changes):
-        if isinstance(facts, CouncilScoreDetermined):
-            if facts.dispute:
-                cited_streams.add(facts.dispute)
-            cited_streams.update(citation.batch for citation in facts.reprimands)
-        elif isinstance(facts, ReprimandApplied):
-            cited_streams.add(facts.reprimand)
-    streams = sorted(cited_streams)
-    unread = [stream for stream in streams if stream not in around]
-    histories = ledger.journal.histories(unread, Cut(cut.position)) if unread else {}
-    return {
-        stream: as_corrected(histories[stream] if stream in histories else around[stream])
-        for stream in streams
-    }
-
-
-def _cited_withdrawals(
-    ledger: Ledger, changes: Sequence[AnyRecorded], cut: Cut
-) -> dict[int, AnyRecorded]:
-    """Return by position the withdrawals of reprimands that `changes` answer, up to `cut`."""
-    positions: set[int] = set()
-    for facts in (event.facts for event in changes):
-        if isinstance(facts, CouncilScoreDetermined):
-            positions.update(facts.relies_on)
-        elif isinstance(facts, ReprimandReversed):
-            positions.add(facts.withdrawal)
-    events = ledger.journal.chosen(sorted(positions)) if positions else ()
-    return {
-        event.position: event
-        for event in events
-        if isinstance(event.facts, ReprimandDocumentWithdrawn) and event.position <= cut.position
-    }
-
-
-def _deducted_reprimands(facts: Event, cause: AnyRecorded) -> tuple[str, ...]:
-    """Return the reprimands in the batch `cause` that a council-layer score deducts points for.
-
-    The result is empty for any other type of event or cause.
-    """
-    if (
-        type(facts) is not CouncilScoreDetermined
-        or type(cause.facts) is not ReprimandBatchForwarded
-    ):
-        return ()
-    codes = {citation.code for citation in facts.reprimands if citation.batch == cause.stream}
-    return tuple(paper.document.printed for paper in cause.facts.documents if paper.code in codes)
-
-
-def _can_have_cause(facts: Event) -> bool:
-    """Return whether a scorecard event can have been caused by another event."""
-    if isinstance(facts, CriterionAdjusted):
-        return facts.explanation is not None
-    return type(facts) in _TYPES_WITH_CAUSE
-
-
-_TYPES_WITH_CAUSE = (CouncilScoreDetermined, ReprimandApplied, ReprimandReversed, *MOVED_BY_OTHERS)

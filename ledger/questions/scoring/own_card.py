@@ -16,7 +16,7 @@ from ledger.aggregates.scorecard import (
     Layer,
     Scorecard,
 )
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Points, viet, viet_day
 from ledger.ledger import Ledger
@@ -30,8 +30,8 @@ from ledger.questions.answer import (
 )
 from ledger.questions.disagreements.dispute_list import DisputeRow, dispute_rows
 from ledger.questions.inspecting.history import history
-from ledger.questions.organising.clauses import rules_at_hand
-from ledger.questions.owed.debts import debts_around
+from ledger.questions.organising.clauses import rules_for_wording
+from ledger.questions.owed.debts import debts_of_unit_cluster
 from ledger.questions.working_year.calendar import clusters_of
 from ledger.rulebook.steps import stages_under
 from ledger.rulebook.unitemised import stated_name
@@ -91,11 +91,11 @@ class OwnCard(Answer):
 
 @dataclass(frozen=True, kw_only=True)
 class OwnDisagreement:
-    """A disagreement as its unit is told of it: what it is `about`, and what `became` of it."""
+    """A disagreement, with Vietnamese texts for its unit: what it is about, and its outcome."""
 
     row: DisputeRow
-    about: str
-    became: str
+    matter_text: str
+    outcome_text: str
 
 
 def own_disagreements(
@@ -103,15 +103,16 @@ def own_disagreements(
 ) -> tuple[OwnDisagreement, ...]:
     """Return the disagreements that a unit raised or that are about it, those that wait first."""
     reckoning = ledger.reckoning(ledger.cut(as_of, valid_on)[0])
+    # A "debt" is a step that somebody must still take, here on a disagreement.
     waits = {
-        debt.dispute: f"; còn {debt.waits}"
-        for debt in debts_around(reckoning, season, ledger.today(), unit)
+        debt.dispute: f"; còn {debt.waiting_text}"
+        for debt in debts_of_unit_cluster(reckoning, season, ledger.today(), unit)
     }
     return tuple(
         OwnDisagreement(
             row=row,
-            about=_describe_matter(row, unit),
-            became=_describe_outcome(row, waits.get(row.dispute, "")),
+            matter_text=_describe_matter(row, unit),
+            outcome_text=_describe_outcome(row, waits.get(row.dispute, "")),
         )
         for row in dispute_rows(ledger, reckoning, season)
         if unit in {row.raised_by, row.unit}
@@ -135,7 +136,7 @@ def _describe_outcome(row: DisputeRow, waits: str) -> str:
     if row.decided_on:
         outcome = row.outcome_says if row.decided is None else f"{viet(row.decided)} điểm"
         day = viet_day(row.decided_on)
-        return f"Hội đồng đã quyết định ngày {day}: {outcome}{row.but_declined}{waits}"
+        return f"Hội đồng đã quyết định ngày {day}: {outcome}{row.declined_suffix}{waits}"
     if row.sent_back:
         return f"Hội đồng trả lại; đang chờ {row.head} làm rõ"
     if row.stage == DisputeStage.ESCALATED:
@@ -158,16 +159,16 @@ def own_card(ledger: Ledger, season: str, unit: str) -> OwnCard:
         season=season,
         unit=unit,
         cluster=cluster,
-        stage_name=stages_under(rules_at_hand(ledger, season))[card.stage],
+        stage_name=stages_under(rules_for_wording(ledger, season))[card.stage],
         sent=bool(card.leaves),
         explains=card.stage in OPEN_FOR_HEAD,
-        own=card.sum(Layer.SELF)[0],
+        own=card.total_and_missing(Layer.SELF)[0],
         total=card.total,
-        lacking=card.sum(Layer.COUNCIL)[1],
+        lacking=card.total_and_missing(Layer.COUNCIL)[1],
         changed=tuple(line for line in lines if line.now is not None and line.now != line.own),
         same=tuple(line for line in lines if line.now is not None and line.now == line.own),
         unscored=tuple(line for line in lines if line.now is None),
-        asked=tuple(asked_to_explain(card)),
+        asked=tuple(explanations_owed(card)),
         disputes=tuple(disputes),
         latest=_latest(ledger, season, unit),
     )
@@ -188,13 +189,14 @@ def own_lines(
 
     `disputes` are the unit's disagreements, and `names` maps criterion codes to names.
     """
-    unit = card.code(2)
+    unit = card.unit
+    # A disagreement is open while it is somebody's `turn` to act on it.
     open_now = {
         row.criterion: row.dispute for row in disputes if row.turn and row.raised_by == unit
     }
     figures = card.figures(Layer.COUNCIL)
     setting = card.past if figures != card.own else ()
-    last = {move.criterion: r for r in setting for move in lines_set(r.facts)}
+    last = {move.criterion: r for r in setting for move in line_movements(r.facts)}
     lines = []
     for criterion in (*card.leaves, *card.groups):
         self_score = card.own.get(criterion)
@@ -204,22 +206,21 @@ def own_lines(
             self_score = card.figure(criterion, Layer.SELF)
             now = card.figure(criterion, Layer.COUNCIL)
             name = stated_name(criterion, names)
+        change = last.get(criterion) if now != self_score else None
         lines.append(
             OwnLine(
                 criterion=criterion,
                 name=name,
                 own=self_score,
                 now=now,
-                changed=event_view(last[criterion])
-                if now != self_score and criterion in last
-                else None,
+                changed=event_view(change) if change else None,
                 dispute=open_now.get(criterion),
             )
         )
     return lines
 
 
-def asked_to_explain(card: Scorecard) -> list[AskedToExplain]:
+def explanations_owed(card: Scorecard) -> list[AskedToExplain]:
     """Return the explanations that a unit still owes."""
     requests = card.open_requests if card.stage in OPEN_FOR_HEAD else {}
     return [

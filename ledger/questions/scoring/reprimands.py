@@ -6,6 +6,9 @@ unit that it names. If several batches bring it, the later ones are duplicates.
 
 A «finding» is the council's conclusion that a unit had a shortcoming. If it is based on a
 reprimand that already cost points, that reprimand has a «double effect».
+
+A `Cut` is a point in time: a journal position and, unless it is «undated», an effective date.
+A `Reckoning` is a read-only view of the journal at a cut.
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -14,7 +17,11 @@ from functools import partial
 
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct, ShortcomingFound
-from ledger.aggregates.reprimand import ReprimandBatch, ReprimandBatchForwarded, batch_known
+from ledger.aggregates.reprimand import (
+    ReprimandBatch,
+    ReprimandBatchForwarded,
+    batch_even_if_voided,
+)
 from ledger.aggregates.scorecard import ReprimandApplied, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -25,12 +32,12 @@ from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.reprimand_citations import citations, cites
-from ledger.projections.rosters import places
+from ledger.projections.rosters import season_members
 from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, no_unit, unknown_season
 from ledger.questions.scoring.reprimand_states import (
     ReprimandTold,
     accounts_on,
-    listed_papers,
+    listed_reprimands,
     reprimand_states,
 )
 
@@ -178,7 +185,7 @@ def _requested_units(
         state = ledger.state(Cluster, cluster, until=undated_cut)
         if state.from_day is None:
             raise no_cluster(cluster, "cluster")
-        units = {p.unit for p in places(state, season, cut.valid_on)}
+        units = {p.unit for p in season_members(state, season, cut.valid_on)}
     if unit is not None:
         if not ledger.journal.histories([Unit.stream_id(unit)], undated_cut)[Unit.stream_id(unit)]:
             raise no_unit(unit, "unit")
@@ -218,11 +225,11 @@ def double_effects(
         if season in states and state.council == states[season].council
     }
     histories = journal.below(*map(ReprimandBatch.stream_prefix, council_seasons), until=cut)
-    batches = [batch_known(stream, history) for stream, history in histories.items()]
+    batches = [batch_even_if_voided(stream, history) for stream, history in histories.items()]
     ground_positions = sorted({p for event in findings for p in event.facts.relies_on})
-    grounds = {event.position: event for event in journal.chosen(ground_positions)}
+    grounds = {event.position: event for event in journal.events_at(ground_positions)}
     return {
-        event.position: already_cost(
+        event.position: deductions_behind_finding(
             [grounds[p] for p in event.facts.relies_on if p in grounds],
             event.facts.document,
             batches,
@@ -233,7 +240,7 @@ def double_effects(
     }
 
 
-def already_cost(
+def deductions_behind_finding(
     grounds: Iterable[AnyRecorded],
     document: DocumentRef | None,
     batches: Sequence[ReprimandBatch],
@@ -245,9 +252,9 @@ def already_cost(
     `grounds` are the events that the finding cites, and `document` is its own document.
     Deductions that were refunded are left out.
     """
-    unit = card.code(2)
+    unit = card.unit
     histories = {batch.stream: batch.past for batch in batches}
-    books = accounts_on(card, listed_papers(histories, seasons or {}, {unit}).get(unit, ()))
+    books = accounts_on(card, listed_reprimands(histories, seasons or {}, {unit}).get(unit, ()))
     cited_grounds = {g for g in books if document and g.document and cites(document, g.document)}
     for recorded in grounds:
         if isinstance(facts := recorded.facts, ReprimandBatchForwarded):
@@ -255,6 +262,7 @@ def already_cost(
             cited_grounds |= {ground for ground in books if not places.isdisjoint(ground.places)}
         elif recorded.stream == card.stream:
             cited_grounds |= {citation.ground for citation in citations(facts, books)}
+    # `books` has an account of deductions per document; `most` is the most that one still costs.
     costly = (books[ground] for ground in cited_grounds if books[ground].most)
     return tuple(sorted({d.event.position for book in costly for d in book.deductions if d.most}))
 

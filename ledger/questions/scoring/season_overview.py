@@ -1,7 +1,11 @@
 """Query: the rankings of all clusters of a season at once, and the progress of their scoring.
 
-A scorecard passes four «layers» of scoring: the unit's self-score, the head's review, the
-cluster's agreement and the council's verification.
+A cluster is a group of units that are ranked against each other. A unit's scorecard passes four
+«layers» of scoring: its self-score (`own`), the review by the cluster's head, the cluster's
+agreement and the council's verification. Its `figure` is its current total.
+
+A `Reckoning` is a read-only view of the journal at a point in time (a «cut»), and `@reckoned`
+memoises a function of one. With `undated=True` it ignores the limit on effective dates.
 """
 
 from collections.abc import Mapping, Sequence
@@ -18,10 +22,10 @@ from ledger.projections.card_score import NO_SCORE
 from ledger.projections.cluster_result import cluster_result
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
-from ledger.questions.scoring.notified import changed_after_notice
+from ledger.questions.scoring.notified_totals import changed_after_notice
 from ledger.questions.scoring.standings import Standing, grants_of, rank_members
 
-_PAST = {
+_STAGES_AFTER_LAYER = {
     "SELF": {"SUBMITTED", "REVIEW", "REVIEWED", "AGREED", "VERIFIED", "CLOSED"},
     "REVIEW": {"REVIEWED", "AGREED", "VERIFIED", "CLOSED"},
     "AGREED": {"AGREED", "VERIFIED", "CLOSED"},
@@ -45,15 +49,14 @@ class ClusterOverview:
     @cached_property
     def progress(self) -> Mapping[str, tuple[int, int]]:
         """By layer: how many units have completed it, and how many are expected to."""
-        rows = [row for row in self.rows if not is_left_out(row)]
-        counts = {layer: (sum(is_past(row, layer) for row in rows), len(rows)) for layer in _PAST}
-        verified_count, expected_count = counts["COUNCIL"]
-        return counts | {
-            "COUNCIL": (
-                verified_count,
-                expected_count - sum(r.unit in self.unverified for r in rows),
-            )
+        rows = [row for row in self.rows if not is_unranked(row)]
+        counts = {
+            layer: (sum(has_completed_layer(row, layer) for row in rows), len(rows))
+            for layer in _STAGES_AFTER_LAYER
         }
+        verified_count, expected_count = counts["COUNCIL"]
+        expected_count -= sum(row.unit in self.unverified for row in rows)
+        return counts | {"COUNCIL": (verified_count, expected_count)}
 
 
 class SeasonOverview(Answer):
@@ -84,8 +87,8 @@ def season_overview(
     year = reckoning.state(Season, season, undated=True)
     if year.starts_on is None or year.ends_on is None:
         raise unknown_season(ledger, season)
-    day = year.within(valid_on or date.max)
-    rules = ledger.regulations.of(year, day)
+    day = year.clamp_date(valid_on or date.max)
+    rules = ledger.regulations.for_season(year, day)
     return SeasonOverview(
         as_of=cut_view(moment),
         valid_on=valid_on,
@@ -94,6 +97,7 @@ def season_overview(
         starts_on=year.starts_on,
         ends_on=year.ends_on,
         council=year.council,
+        # `year` ignores effective dates, so check too that it was closed by the day `valid_on`.
         closed=year.closed and reckoning.state(Season, season).closed,
         chosen=year.regulation is not None,
         regulation=rules.id,
@@ -110,10 +114,13 @@ def cluster_overview(reckoning: Reckoning, season: str, code: str) -> ClusterOve
     """Return the standings of one cluster."""
     cluster = reckoning.state(Cluster, code, undated=True)
     year = reckoning.state(Season, season, undated=True)
-    day = year.within(reckoning.valid_on or date.max)
-    rules = reckoning.regulations.of(year, day)
+    day = year.clamp_date(reckoning.valid_on or date.max)
+    rules = reckoning.regulations.for_season(year, day)
     result = cluster_result(reckoning, season, code, rules)
-    by_place = result.has_places and any(member.score is not NO_SCORE for member in result.staying)
+    # "Places" are award slots, which go by rank. They are shown once any member has a score.
+    shows_slots = result.has_places and any(
+        member.score is not NO_SCORE for member in result.current_members
+    )
     return ClusterOverview(
         cluster=code,
         kind=str(cluster.kind),
@@ -121,21 +128,23 @@ def cluster_overview(reckoning: Reckoning, season: str, code: str) -> ClusterOve
         deputy=cluster.holder("DEPUTY", day, season),
         unverified=frozenset(
             member.unit
-            for member in result.staying
+            for member in result.current_members
+            # Awards were decided with no scorecard verified, so none is awaited any more.
             if result.went_unverified and member.card.waits_for_council(rules)
         ),
         rows=rank_members(
             result.members,
             result.scores,
-            {},
+            {},  # the overview needs no names of units
             rules,
-            result.as_asked.placing if by_place else None,
+            # `as_requested` leaves the slots empty for the awards that nobody requested.
+            result.as_requested.placing if shows_slots else None,
             grants_of(member.award for member in result.units.values()),
         ),
     )
 
 
-def changes_after_notice(reckoning: Reckoning, season: str) -> int:
+def count_changes_after_notice(reckoning: Reckoning, season: str) -> int:
     """Count the season's events that changed points after the unit was notified of its result."""
     return sum(
         _after_notice(reckoning, season, cluster)
@@ -145,37 +154,42 @@ def changes_after_notice(reckoning: Reckoning, season: str) -> int:
 
 @reckoned
 def _cards_by_cluster(reckoning: Reckoning, season: str) -> Mapping[str | None, list[str]]:
-    homes = {
+    """Return the season's scorecard streams by cluster; under None if the unit is in none."""
+    cluster_of_unit = {
         unit: code
         for code, roster in rosters(reckoning, season, None).items()
         for unit, _ in roster
     }
     cards: dict[str | None, list[str]] = {}
     for stream in reckoning.streams(Scorecard.stream_prefix(season)):
-        cards.setdefault(homes.get(Scorecard.part(stream, "unit")), []).append(stream)
+        cards.setdefault(cluster_of_unit.get(Scorecard.part(stream, "unit")), []).append(stream)
     return cards
 
 
 @reckoned
 def _after_notice(reckoning: Reckoning, season: str, cluster: str | None) -> int:
+    """Count one cluster's changes of points after a notice."""
     cards = _cards_by_cluster(reckoning, season)[cluster]
-    effective, complete = reckoning.histories(cards), reckoning.histories(cards, undated=True)
+    effective = reckoning.histories(cards)
+    complete = reckoning.histories(cards, undated=True)
     return sum(len(changed_after_notice(complete[stream], effective[stream])) for stream in cards)
 
 
-def is_past(row: Standing, layer: str) -> bool:
+def has_completed_layer(row: Standing, layer: str) -> bool:
     """Return whether a unit's scorecard has completed a layer of scoring."""
+    # A unit that sent no self-score can still complete the later layers, with others' points.
     has_points = row.own is not None or (layer != "SELF" and row.figure is not None)
-    return row.stage in _PAST[layer] and has_points
+    return row.stage in _STAGES_AFTER_LAYER[layer] and has_points
 
 
-def is_left_out(row: Standing) -> bool:
-    """Return whether a unit gets no rank: it left its cluster, or was found to send nothing."""
-    is_over = row.stage == "MISSING" or row.stage in _PAST["COUNCIL"]
-    return row.left_on is not None or (is_over and row.figure is None)
+def is_unranked(row: Standing) -> bool:
+    """Return whether a unit gets no rank: it left, or its scoring ended without a total."""
+    is_scoring_over = row.stage == "MISSING" or row.stage in _STAGES_AFTER_LAYER["COUNCIL"]
+    has_ended_without_total = is_scoring_over and row.figure is None
+    return row.left_on is not None or has_ended_without_total
 
 
-def progress(clusters: Sequence[ClusterOverview], layer: str) -> tuple[int, int]:
+def layer_progress(clusters: Sequence[ClusterOverview], layer: str) -> tuple[int, int]:
     """Return how many units of `clusters` have completed `layer`, and how many are expected to."""
-    each = [cluster.progress[layer] for cluster in clusters]
-    return sum(count for count, _ in each), sum(total for _, total in each)
+    counts = [cluster.progress[layer] for cluster in clusters]
+    return sum(done_count for done_count, _ in counts), sum(due_count for _, due_count in counts)

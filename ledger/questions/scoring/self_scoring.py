@@ -1,7 +1,8 @@
 """Query: the reference information for a unit that is filling in its self-score (tự chấm điểm).
 
 That is last year's points, the evidence and reprimands that others have recorded about the
-unit, its «duties» (tasks with a deadline), and when the self-score is due.
+unit, its «duties» (tasks with a deadline), and when the self-score is due. In the result, `last`
+has last season's final points and `handed` the evidence, both by criterion.
 """
 
 from collections.abc import Mapping
@@ -25,7 +26,7 @@ _OWN_DUTY = "SELF_SCORE"
 
 
 @dataclass(frozen=True, kw_only=True)
-class Handed:
+class ProvidedEvidence:
     """A document that another office handed over on a criterion, and the event that says so."""
 
     source: str
@@ -52,7 +53,7 @@ class SelfScoring(Answer):
     before: str | None = None
     """The season before, whose figures are in `last`."""
     last: Mapping[str, Points]
-    handed: Mapping[str, tuple[Handed, ...]]
+    handed: Mapping[str, tuple[ProvidedEvidence, ...]]
     met: tuple[DutyTold, ...]
     """The unit's duties that are met, and when."""
     owed: tuple[DutyTold, ...]
@@ -71,15 +72,14 @@ def self_scoring(ledger: Ledger, season: str, unit: str) -> SelfScoring:
     own_duty = next((d for d in duties if d.duty.startswith(_OWN_DUTY)), None)
     others = [d for d in duties if d is not own_duty]
     evidence = Evidence.stream_id(season, unit)
+    is_outstanding = own_duty and own_duty.done_on is None and not own_duty.before_ledger
     return SelfScoring(
         as_of=cut_view(moment),
         season=season,
         unit=unit,
         cluster=cluster,
         due=own_duty.due if own_duty else None,
-        days=own_duty.days
-        if own_duty and own_duty.done_on is None and not own_duty.before_ledger
-        else 0,
+        days=own_duty.days if own_duty and is_outstanding else 0,
         sent_on=own_duty.done_on if own_duty else None,
         day_assumed=bool(own_duty and own_duty.day_assumed),
         taken=_card(ledger, season, unit, cut).stage not in OPEN_FOR_UNIT,
@@ -97,7 +97,7 @@ def season_before(
 ) -> str | None:
     """Return the last season of the same council and kind that ended before this one began.
 
-    None if there is none, or it ended longer before than `gap`.
+    None if there is none, or the time between the two seasons exceeds `gap`.
     """
     this = seasons[season]
     earlier = []
@@ -112,22 +112,25 @@ def season_before(
 
 def _duties(ledger: Ledger, season: str, unit: str) -> tuple[str | None, list[DutyTold]]:
     """Return the unit's cluster, and its own duties of the season."""
-    for cluster in clusters_of(ledger, season, unit)[-1:]:
-        schedule = calendar(ledger, season, cluster)
-        return cluster, [duty for duty in schedule.duties if duty.unit == unit]
-    return None, []
+    clusters = clusters_of(ledger, season, unit)
+    if not clusters:
+        return None, []
+    schedule = calendar(ledger, season, clusters[-1])
+    return clusters[-1], [duty for duty in schedule.duties if duty.unit == unit]
 
 
 def _card(ledger: Ledger, season: str, unit: str, cut: Cut) -> Scorecard:
     return ledger.state(Scorecard, season, unit, until=cut)
 
 
-def _evidence_by_criterion(history: tuple[AnyRecorded, ...]) -> dict[str, tuple[Handed, ...]]:
-    by_criterion: dict[str, tuple[Handed, ...]] = {}
+def _evidence_by_criterion(
+    history: tuple[AnyRecorded, ...],
+) -> dict[str, tuple[ProvidedEvidence, ...]]:
+    by_criterion: dict[str, tuple[ProvidedEvidence, ...]] = {}
     for recorded in standing(history):
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
-            evidence = Handed(
+            evidence = ProvidedEvidence(
                 source=facts.source, subject=facts.subject, document=facts.document,
                 position=recorded.position,
             )  # fmt: skip

@@ -1,18 +1,17 @@
-"""Query: two scorecards side by side on the criteria, with what changed each figure.
+"""Query: compare two scorecards criterion by criterion, with the events that changed them.
 
 They are those of two units in a season, or of one unit in two seasons. Criteria are matched by
-their codes.
+their codes. A "figure" is a criterion's points, and a "step" is an event that set them. A "rest" is
+a derived line: the difference between the points stated for a group and the sum of its criteria.
 """
 
 from dataclasses import dataclass, replace
 from datetime import date
-from decimal import Decimal
 
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
-from ledger.projections.card_score import LAYER_FIELDS
 from ledger.questions.answer import Answer, Moment
-from ledger.questions.scoring.explanation import Explanation, FigureStep, LineExplained, explanation
+from ledger.questions.scoring.explanation import Explanation, FigureStep, explanation
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.unitemised import group_of_rest
 
@@ -104,7 +103,7 @@ def _figures(card: Explanation) -> dict[str, FigureBeside]:
             on_card=True,
             name=line.name,
             max=line.max,
-            points=_last(line),
+            points=line.latest,
             steps=tuple(filter(_is_later_change, line.steps)),
         )
         for line in card.lines
@@ -117,9 +116,3 @@ def _is_later_change(step: FigureStep) -> bool:
     if step.layer == "SELF" or step.before == step.after:
         return False
     return not (step.is_first or step.voided_by or step.restates)
-
-
-def _last(line: LineExplained) -> Decimal | None:
-    """Return the figure of the last layer that has one."""
-    figures: list[Decimal | None] = [getattr(line, name) for name in LAYER_FIELDS.values()]
-    return next((figure for figure in reversed(figures) if figure is not None), None)

@@ -25,7 +25,7 @@ from ledger.kernel.values import Points
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.card_score import NO_SCORE, Scores, unit_scores
 from ledger.projections.cluster_result import cluster_result
-from ledger.projections.rosters import MemberPlace, places
+from ledger.projections.rosters import MemberPlace, season_members
 from ledger.questions.answer import Answer, Moment, cut_view, no_cluster, season_at, unknown_season
 from ledger.questions.awarding.place_views import (
     IN_PER_CENT,
@@ -38,7 +38,7 @@ from ledger.questions.awarding.place_views import (
 )
 from ledger.questions.scoring.scorecard import LayerPoints, ScaleCut, scale_cut
 from ledger.rulebook.eligibility import per_cent
-from ledger.rulebook.placing import Placing, comparable, depends_on_cluster, ranks_of
+from ledger.rulebook.placing import Placing, comparable_scores, depends_on_cluster, ranks_of
 from ledger.rulebook.regulation import Regulation
 
 
@@ -149,14 +149,14 @@ def standings_in(
         raise unknown_season(ledger, season)
     if not state.version:
         raise no_cluster(cluster)
-    members = places(state, year, valid_on)
-    day = year.within(valid_on or date.max)
-    rules = reckoning.regulations.of(year, day)
+    members = season_members(state, year, valid_on)
+    day = year.clamp_date(valid_on or date.max)
+    rules = reckoning.regulations.for_season(year, day)
     placing = None
     # Award slots come only from a regulation or a quota document; otherwise skip the verdicts.
     if depends_on_cluster(rules) or histories[streams[2]]:
         result = cluster_result(reckoning, season, cluster, rules)
-        placing = result.as_asked.placing if result.is_placed else None
+        placing = result.as_requested.placing if result.needs_placing else None
     units = tuple(unit for unit, _ in members)
     unit_histories = reckoning.histories(
         [k.stream_id(season, unit) for unit in units for k in (Scorecard, Award)]
@@ -199,7 +199,9 @@ def rank_members(
     Units that left the cluster come last.
     """
     staying = {unit: scores.get(unit, NO_SCORE) for unit, left_on in members if left_on is None}
-    figures, in_per_cent = comparable({u: (s.ranks_by(rules), s.scale) for u, s in staying.items()})
+    figures, in_per_cent = comparable_scores(
+        {u: (s.ranks_by(rules), s.scale) for u, s in staying.items()}
+    )
     place = places_of_units(placing, rules) if placing else {}
     grades = grades_of_units(placing, rules) if placing else {}
     ranks = ranks_of(figures)
@@ -219,13 +221,14 @@ def rank_members(
         if in_per_cent and points is not None and score.scale:
             row = replace(row, percent=per_cent(points, score.scale))
         rows.append((figures.get(unit, points), row))
-    order = {unit: n for n, unit in enumerate(in_order(placing) if placing else ())}
+    order = {unit: n for n, unit in enumerate(units_in_rank_order(placing) if placing else ())}
+    # Sort the (score, row) pairs twice; the sort is stable, so the first pass only breaks ties.
     rows.sort(key=lambda f: (order.get(f[1].unit, 0), f[1].unit))
     rows.sort(key=lambda f: (f[1].left_on is not None, f[0] is None, -(f[0] or 0)))
     return tuple(row for _, row in rows)
 
 
-def in_order(placing: Placing) -> list[str]:
+def units_in_rank_order(placing: Placing) -> list[str]:
     """Return the ranked units' codes, best first; tie-break winners lead among equal ranks."""
     ahead: list[str] = []
     for slots in placing.awards.values():
@@ -236,7 +239,7 @@ def in_order(placing: Placing) -> list[str]:
 def grants_of(awards: Iterable[Award]) -> dict[str, tuple[str, ...]]:
     """Return, by unit, the codes of the awards that were granted and not cancelled."""
     return {
-        award.code(2): (*filter(award.granted, award.decisions),)
+        award.code(2): (*filter(award.is_granted, award.decisions),)
         for award in awards
         if award.decisions
     }

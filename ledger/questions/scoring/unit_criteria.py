@@ -24,7 +24,7 @@ class UnitCriteria(NamedTuple):
     season: str
     unit: str
     cluster: str
-    issued: CriteriaSet
+    criteria_set: CriteriaSet
     as_of: CutTold
 
 
@@ -47,7 +47,9 @@ def unit_criteria(ledger: Ledger, season: str, unit: str) -> UnitCriteria:
         )
     (cluster,) = row
     sets = [*ledger.states(CriteriaSet, season, cluster, until=cut).values()]
-    covering = sorted((s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest].units)
+    covering = sorted(
+        (s for s in sets if s.covers(unit)), key=lambda s: not s.sets[s.latest_version].units
+    )
     if not covering:
         raise Unknown(f"cụm, khối {cluster} chưa ban hành tiêu chí cho đơn vị {unit}")
     return UnitCriteria(season, unit, cluster, covering[0], cut_view(moment))

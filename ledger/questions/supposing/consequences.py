@@ -1,9 +1,14 @@
-"""Which other events would be missing if some events had not happened?
+"""For a what-if scenario, find which other events drop out if some events had not happened.
 
-Causes come before their effects in the journal, so one pass in order finds them all. An event drops
-out if it needs something that only a dropped event provides (`causes`). A later decision stays,
-even if it was based on figures that change; `resting` lists those. A later reprimand stays with its
-amount (`supposed_cards`).
+`omissions` are the positions of the events left out. Each event provides some keys, such as its
+position or a meeting, and needs others (`event_dependencies`). Causes come before their effects, so
+one pass in order, which remembers the latest provider of each key (`givers`), finds them all. An
+event drops out if a key that it needs comes from a dropped event: without a meeting, the scores
+agreed at it drop out too.
+
+A later decision stays, even if it was based on points that change; `reliant_decisions` finds those.
+A later reprimand stays with its amount (`supposed_cards`). An attribution is the council's decision
+on which unit a case of discipline or prosecution counts against.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -16,14 +21,21 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, voided
 from ledger.projections.entry_keys import entry_keys
 from ledger.projections.versions import carried_from, is_correction
-from ledger.questions.inspecting.entry import positions_named
-from ledger.questions.supposing.causes import Key, given_before, gives, leanings, needs, rested_on
+from ledger.questions.inspecting.stored_event import positions_named
+from ledger.questions.supposing.event_dependencies import (
+    Key,
+    cited_keys,
+    declared_dependencies,
+    provided_keys,
+    providers_of_late_events,
+    required_keys,
+)
 
 Paper = tuple[str, str]
 """A reprimand document: its batch's stream and its code."""
 
-WITHDRAWN = phrase("văn bản phê bình, nhắc nhở được giả định là không có hiệu lực")
-_ACT = 3
+WITHDRAWN_REASON = phrase("văn bản phê bình, nhắc nhở được giả định là không có hiệu lực")
+_ATTRIBUTION_LOOKBACK = 3
 """How many positions to look back, to include the first event of a conduct attribution."""
 
 
@@ -37,25 +49,30 @@ class ExclusionCause(NamedTuple):
     why: str
 
 
-class Outcome(NamedTuple):
+class Exclusions(NamedTuple):
     """The events that drop out, and those that stay although they cite one; by position."""
 
-    left: Mapping[int, ExclusionCause]
-    leaning: Mapping[int, ExclusionCause]
+    dropped: Mapping[int, ExclusionCause]
+    citing_dropped: Mapping[int, ExclusionCause]
 
 
-def read_from(events: Sequence[AnyRecorded]) -> int:
-    """Return the position after which events may be affected by leaving out the `events` ones."""
-    begins = (r.act_from or r.position if is_correction(r) else r.stands_at for r in events)
-    return min(begins) - _ACT
+def scan_start_position(events: Sequence[AnyRecorded]) -> int:
+    """Return the position after which other events may be affected by leaving out `events`."""
+    return min(map(_first_affected_position, events)) - _ATTRIBUTION_LOOKBACK
+
+
+def _first_affected_position(event: AnyRecorded) -> int:
+    if is_correction(event):  # it is undone as a whole, from the first event of its command
+        return event.act_from or event.position
+    return event.stands_at  # where it sorts, which is earlier if it was corrected or entered late
 
 
 def independent_positions(events: Sequence[AnyRecorded]) -> set[int]:
     """Return the positions of the events whose omission makes no other event drop out."""
     needed_keys = set[Key]()
     for event in events:
-        grounds = rested_on(event, is_needed=False, in_scenarios=False)
-        needed_keys.update(key for key, _ in (*needs(event, ()), *grounds))
+        mentions = declared_dependencies(event, is_needed=False, in_scenarios=False)
+        needed_keys.update(key for key, _ in (*required_keys(event, available=()), *mentions))
         needed_keys.update(
             ("event", position) for position in vars(event.facts).get("relies_on", ())
         )
@@ -63,14 +80,14 @@ def independent_positions(events: Sequence[AnyRecorded]) -> set[int]:
         event.position
         for event in events
         if not isinstance(event.facts, EnteredInError | ConductAttributed)
-        and needed_keys.isdisjoint(gives(event))
+        and needed_keys.isdisjoint(provided_keys(event))
     }
 
 
 def dependants(
     events: Sequence[AnyRecorded], omissions: Collection[int], withdrawn: Collection[Paper] = ()
-) -> Outcome:
-    """Like `consequences`, but an error declaration of a correction stands for all of it.
+) -> Exclusions:
+    """Like `consequences`, but omitting a correction's error declaration undoes all of it.
 
     The correction's events drop out with their later copies, and the versions that they replaced
     count again. So nothing else drops out with them.
@@ -83,6 +100,7 @@ def dependants(
     }
     undone: dict[int, ExclusionCause] = {}
     for event in events if corrections else ():
+        # An event is undone if the correction wrote it, or if it is a replayed copy of such a one.
         if declared_at := corrections.get(entry_of(event)):
             undone[event.position] = ExclusionCause(
                 declared_at, phrase("cùng lần sửa với sự kiện số {event}", event=declared_at)
@@ -90,31 +108,28 @@ def dependants(
         elif cause := undone.get(carried_from(event) or 0):
             undone[event.position] = cause
     others = [event for event in events if event.position not in undone]
-    left, leaning = consequences(others, {*omissions} - undone.keys(), withdrawn)
-    return Outcome(
-        {
-            **{
-                position: reason for position, reason in undone.items() if position not in omissions
-            },
-            **left,
-        },
-        leaning,
-    )
+    drop_causes, citing_dropped = consequences(others, {*omissions} - undone.keys(), withdrawn)
+    also_undone = {key: cause for key, cause in undone.items() if key not in omissions}
+    return Exclusions({**also_undone, **drop_causes}, citing_dropped)
 
 
 def consequences(
     events: Sequence[AnyRecorded], omissions: Collection[int], withdrawn: Collection[Paper] = ()
-) -> Outcome:
+) -> Exclusions:
     """Return what follows from leaving out the events at `omissions` and withdrawing documents.
 
     `events` are in the journal's order, from the first one left out on. What was entered in error
-    does not count anyway: it gives nothing and is not told.
+    does not count anyway: it provides no keys and is not reported.
     """
-    replacing = {r.position for r in events if r.corrects and type(r.facts) is EnteredInError}
-    void = (voided(events, omissions) | replacing) - set(omissions)
-    valid_events = sorted((r for r in events if r.position not in void), key=lambda r: r.order)
-    outcome = _trace_exclusions(valid_events, omissions, withdrawn, {})
-    exemptions = _attributed_again(valid_events, omissions, outcome.left)
+    declarations_of_corrections = {
+        event.position for event in events if event.corrects and type(event.facts) is EnteredInError
+    }
+    ignored_positions = (voided(events, omissions) | declarations_of_corrections) - set(omissions)
+    valid_events = [event for event in events if event.position not in ignored_positions]
+    valid_events.sort(key=lambda event: event.order)
+    outcome = _trace_exclusions(valid_events, omissions, withdrawn, exemptions={})
+    # The first pass may drop events that a later attribution needs. If so, repeat it, keeping them.
+    exemptions = _attributed_again(valid_events, omissions, outcome.dropped)
     return (
         _trace_exclusions(valid_events, omissions, withdrawn, exemptions) if exemptions else outcome
     )
@@ -125,26 +140,27 @@ def _trace_exclusions(
     omissions: Collection[int],
     withdrawn: Collection[Paper],
     exemptions: Mapping[int, ExclusionCause],
-) -> Outcome:
+) -> Exclusions:
     """Return the result of one pass in order; events in `exemptions` stay, for that reason."""
-    givers = given_before(events)
+    givers = providers_of_late_events(events)
     excluded_at = set(omissions)
-    left: dict[int, ExclusionCause] = {}
-    leaning: dict[int, ExclusionCause] = {}
+    drop_causes: dict[int, ExclusionCause] = {}
+    citing_dropped: dict[int, ExclusionCause] = {}
     for recorded in events:
         position = recorded.position
         if position in exemptions:
-            leaning[position] = exemptions[position]
+            citing_dropped[position] = exemptions[position]
         elif position not in excluded_at:
             if cause := _cause(recorded, givers, excluded_at, withdrawn):
-                left[position] = cause
+                drop_causes[position] = cause
                 excluded_at.add(position)
-            elif leans := _excluded_citation(recorded, givers, excluded_at):
-                leaning[position] = leans
-        for key in gives(recorded):
-            if key[0] != "act" or key not in givers:  # an act is known by its first event
+            elif citation := _excluded_citation(recorded, givers, excluded_at):
+                citing_dropped[position] = citation
+        for key in provided_keys(recorded):
+            is_command_key = key[0] == "act"  # its provider stays the command's first event
+            if not (is_command_key and key in givers):
                 givers[key] = position
-    return Outcome(left, leaning)
+    return Exclusions(drop_causes, citing_dropped)
 
 
 def _cause(
@@ -156,17 +172,17 @@ def _cause(
     """Return why an event drops out; None if it stays."""
     facts = recorded.facts
     if isinstance(facts, ReprimandApplied) and _paper(facts) in withdrawn:
-        return ExclusionCause(None, WITHDRAWN)
-    for key, reason in needs(recorded, givers):
+        return ExclusionCause(None, WITHDRAWN_REASON)
+    for key, reason in required_keys(recorded, givers):
         giver = givers.get(key)
         if giver in excluded_at:
             return ExclusionCause(
                 giver, both(reason.format(giver), f"it follows from event {giver}")
             )
-    return _groundless(recorded, givers, excluded_at, withdrawn)
+    return _cause_if_all_grounds_lost(recorded, givers, excluded_at, withdrawn)
 
 
-def _groundless(
+def _cause_if_all_grounds_lost(
     recorded: AnyRecorded,
     givers: Mapping[Key, int],
     excluded_at: Collection[int],
@@ -177,7 +193,9 @@ def _groundless(
     grounds: list[int | None] = [*getattr(facts, "relies_on", ())]
     lost_grounds = [p for p in grounds if p in excluded_at]
     if isinstance(facts, CouncilScoreDetermined):
-        batches = rested_on(recorded, is_needed=False, in_scenarios=False)
+        # The council's decision also rests on each reprimand that it cites. One is lost if its
+        # batch drops out, or if the scenario withdraws it, which has no position (None).
+        batches = declared_dependencies(recorded, is_needed=False, in_scenarios=False)
         for citation, (batch, _) in zip(facts.reprimands, batches, strict=True):
             giver = givers.get(batch)
             grounds.append(giver)
@@ -189,7 +207,7 @@ def _groundless(
         return None
     lost_positions = [p for p in lost_grounds if p is not None]
     if not lost_positions:
-        return ExclusionCause(None, WITHDRAWN)
+        return ExclusionCause(None, WITHDRAWN_REASON)
     return ExclusionCause(
         lost_positions[0], phrase("chỉ căn cứ sự kiện số {events}", events=lost_positions)
     )
@@ -207,8 +225,10 @@ def _attributed_again(
     for recorded in events:
         facts, position = recorded.facts, recorded.position
         stays = position not in left and position not in omissions
-        to_it = isinstance(facts, ConductAttributed) and recorded.stream.endswith(f"/{facts.after}")
-        if stays and to_it:
+        is_to_this_unit = isinstance(facts, ConductAttributed) and recorded.stream.endswith(
+            f"/{facts.after}"
+        )
+        if stays and is_to_this_unit:
             last_attribution[recorded.stream, facts.code] = position
     exemptions: dict[int, ExclusionCause] = {}
     for recorded in events:
@@ -228,13 +248,15 @@ def _attributed_again(
 def _excluded_citation(
     recorded: AnyRecorded, givers: Mapping[Key, int], excluded_at: Collection[int]
 ) -> ExclusionCause | None:
-    """Return the dropped event that an event cites although it stays; None if there is none."""
-    for key, reason in leanings(recorded):
+    """Return a cause naming the dropped event that `recorded` cites; None if it cites none."""
+    for key, reason in cited_keys(recorded):
         giver = givers.get(key)
         if giver in excluded_at:
             return ExclusionCause(giver, both(reason.format(giver), f"it relies on event {giver}"))
-    present = (givers.get(("event", p), p) for p in positions_named(recorded.facts))
-    positions = sorted(p for p in present if p in excluded_at)
+    # A position in the event's data may be that of a replaced version, so find the current one.
+    cited_positions = positions_named(recorded.facts)
+    current_positions = (givers.get(("event", position), position) for position in cited_positions)
+    positions = sorted(position for position in current_positions if position in excluded_at)
     if not positions:
         return None
     return ExclusionCause(

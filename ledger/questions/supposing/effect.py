@@ -2,6 +2,10 @@
 
 Every statement of the form «without this, …» comes from `effect`. It gives the same result as the
 query `what_if`, with which it shares the rewriting of scorecards, but reads only one cluster.
+
+The events are left out in memory, with those that depend on them. Hypothetical events then set each
+affected scorecard's points, and only the affected units are recomputed. A "slot" is one award of
+the cluster's quota. A `Reckoning` is the journal at a point in time; `@reckoned` memoises on it.
 """
 
 from collections import defaultdict
@@ -22,21 +26,29 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.values import LAST_POSITION
-from ledger.projections.cluster_result import ClusterResult, cluster_result, result_of
+from ledger.projections.cluster_result import ClusterResult, cluster_result, result_from_histories
 from ledger.projections.criteria import line_of
 from ledger.projections.history import units_of
-from ledger.projections.rosters import places
+from ledger.projections.rosters import season_members
 from ledger.questions.organising.season_streams import streams_of
-from ledger.questions.supposing.consequences import dependants, independent_positions, read_from
+from ledger.questions.supposing.consequences import (
+    dependants,
+    independent_positions,
+    scan_start_position,
+)
 from ledger.questions.supposing.shifts import Shift, shifts
-from ledger.questions.supposing.supposed_cards import check_formulas, points_without, settings
+from ledger.questions.supposing.supposed_cards import (
+    check_formulas,
+    events_setting_points,
+    points_without,
+)
 
 Amounts = tuple[tuple[str, str, Decimal], ...]
 """Points to add: the unit, a criterion or a stated group, and the points, negative if cut."""
 
 
 class ClusterEffect(NamedTuple):
-    """A cluster as it is and as it would be. Both fill only the slots that are requested today."""
+    """A cluster's result as it is and as it would be. Slots that nobody requested stay empty."""
 
     before: ClusterResult
     after: ClusterResult
@@ -49,35 +61,39 @@ class ClusterEffect(NamedTuple):
 
 @dataclass(frozen=True)
 class ClusterEvents:
-    """All events that bear on a cluster. `present` maps replaced events to their replacements."""
+    """All events that affect a cluster. `replacements` maps old positions to current versions."""
 
     season: Season
     valid_on: date | None
     histories: Mapping[str, tuple[AnyRecorded, ...]]
-    in_order: Sequence[AnyRecorded]
-    present: Mapping[int, AnyRecorded]
+    recorded_events: Sequence[AnyRecorded]
+    replacements: Mapping[int, AnyRecorded]
     regulations: Regulations
 
     @cached_property
     def independent_events(self) -> Collection[int]:
         """The positions of the events on which no other one depends."""
-        return independent_positions(self.in_order)
+        return independent_positions(self.recorded_events)
 
     @cached_property
     def _by_position(self) -> Mapping[int, AnyRecorded]:
-        return {event.position: event for event in self.in_order}
+        return {event.position: event for event in self.recorded_events}
 
     @cached_property
     def _streams_by_unit(self) -> Mapping[str, set[str]]:
         streams = defaultdict(set)
-        for event in self.in_order:
+        for event in self.recorded_events:
             for unit in units_of(event):
                 streams[unit].add(event.stream)
         return {**streams}
 
+    @property
+    def _season_code(self) -> str:
+        return self.season.code(1)  # its stream is `season/<code>`
+
     def _streams_about(self, units: set[str]) -> list[str]:
         """Return the streams of the whole season, and those that name one of some units."""
-        streams = {self.season.stream, Guidance.stream_id(self.season.code(1))}
+        streams = {self.season.stream, Guidance.stream_id(self._season_code)}
         streams.update(*(self._streams_by_unit.get(unit, ()) for unit in units))
         return [*filter(streams.__contains__, self.histories)]
 
@@ -89,57 +105,80 @@ class ClusterEvents:
         *,
         exact: bool = False,
     ) -> ClusterEffect:
-        """Return `effect`, given the cluster's result. With `exact`, refuse what `what_if` does."""
-        before, season, histories = result.as_asked, self.season.code(1), self.histories
-        events = self._by_position
-        named_events = [
-            self.present.get(pos, events[pos]) for pos in sorted({*without}) if pos in events
-        ]
-        first = read_from(named_events) if named_events else LAST_POSITION
-        omissions = {r.position for r in named_events}
-        if not all(position in self.independent_events for position in omissions):
-            omissions.update(
-                dependants([r for r in self.in_order if r.position > first], omissions).left
-            )
-        dropped_events = [events[pos] for pos in sorted(omissions) if pos > first and pos in events]
-
+        """Do as the function `effect`, from `result`; if `exact`, refuse what `what_if` refuses."""
+        before = result.as_requested  # with no slots filled for awards that nobody requested
+        omissions, dropped_events = self._omissions(without)
         additions = defaultdict[str, dict[str, Decimal]](lambda: defaultdict(Decimal))
         for unit, criterion, amount in amounts:
             card = before.units[unit].card
             additions[card.stream][line_of(card, criterion)] += amount
-        new_histories = {**histories}
-        for stream in {r.stream for r in dropped_events} | additions.keys():
-            new_histories[stream] = standing(history := histories[stream], omissions)
-            if Scorecard.owns(stream):
-                points = points_without(history, omissions)
-                points |= {c: points.get(c, 0) + amount for c, amount in additions[stream].items()}
-                last = self.in_order[-1].position
-                new_histories[stream] += (*settings(history, omissions, points, last, exact=exact),)
-
-        members, cluster = before.members, Cluster.stream_id(before.cluster)
-        if any(r.stream == cluster for r in dropped_events):
-            members = places(
-                Cluster.folded(cluster, new_histories[cluster]), self.season, self.valid_on
+        shortened_streams = {event.stream for event in dropped_events}
+        new_histories = {**self.histories}
+        for stream in shortened_streams | additions.keys():
+            new_histories[stream] = self._supposed_history(
+                stream, omissions, additions[stream], exact=exact
             )
-        touched_units = {u for r in dropped_events for u in units_of(r)} | {
-            unit for unit, _, _ in amounts
-        }
-        rules, season_stream = before.rules, self.season.stream
-        if any(r.stream == season_stream for r in dropped_events):
+
+        # Without some of its events, the cluster may have other members, the season other rules.
+        members = before.members
+        if (cluster_stream := Cluster.stream_id(before.cluster)) in shortened_streams:
+            supposed_cluster = Cluster.folded(cluster_stream, new_histories[cluster_stream])
+            members = season_members(supposed_cluster, self.season, self.valid_on)
+        touched_units = {unit for event in dropped_events for unit in units_of(event)}
+        touched_units.update(unit for unit, _, _ in amounts)
+        rules = before.rules
+        if (season_stream := self.season.stream) in shortened_streams:
             supposed_season = Season.folded(season_stream, new_histories[season_stream])
-            rules = self.regulations.of(supposed_season, self.valid_on or date.max)
+            rules = self.regulations.for_season(supposed_season, self.valid_on or date.max)
         if rules.id != before.rules.id:
-            touched_units = {m.unit for m in members}
+            touched_units = {member.unit for member in members}
+
+        # Recompute the touched and the new members; the others keep their results.
         to_recompute = [m for m in members if m.unit in touched_units or m.unit not in before.units]
-        bearing = self._streams_about({m.unit for m in to_recompute})
-        anew = result_of(
-            season, before.cluster, to_recompute, rules, {s: new_histories[s] for s in bearing}
+        relevant_streams = self._streams_about({member.unit for member in to_recompute})
+        new_result = result_from_histories(
+            self._season_code,
+            before.cluster,
+            to_recompute,
+            rules,
+            {s: new_histories[s] for s in relevant_streams},
         )
-        units = {m.unit: anew.units.get(m.unit) or before.units[m.unit] for m in members}
-        after = replace(before, rules=rules, members=members, units=units, guidance=anew.guidance)
+        units = {m.unit: new_result.units.get(m.unit) or before.units[m.unit] for m in members}
+        after = replace(
+            before, rules=rules, members=members, units=units, guidance=new_result.guidance
+        )
         if exact and dropped_events:
-            check_formulas(*([m.card for m in side.units.values()] for side in (before, after)))
+            actual_cards = [member.card for member in before.units.values()]
+            check_formulas(actual_cards, [member.card for member in after.units.values()])
         return ClusterEffect(before, after)
+
+    def _supposed_history(
+        self, stream: str, omissions: set[int], additions: Mapping[str, Decimal], *, exact: bool
+    ) -> tuple[AnyRecorded, ...]:
+        """Return a stream without `omissions`; a scorecard also gets events that set its points."""
+        history = self.histories[stream]
+        valid_events = standing(history, omissions)
+        if not Scorecard.owns(stream):
+            return valid_events
+        points = points_without(history, omissions)
+        points |= {line: points.get(line, 0) + amount for line, amount in additions.items()}
+        last_position = self.recorded_events[-1].position
+        new_events = events_setting_points(history, omissions, points, last_position, exact=exact)
+        return (*valid_events, *new_events)
+
+    def _omissions(self, without: Collection[int]) -> tuple[set[int], list[AnyRecorded]]:
+        """Return the positions to leave out, dependants included, and the events at them."""
+        events = self._by_position
+        named_events = [
+            self.replacements.get(pos, events[pos]) for pos in sorted({*without}) if pos in events
+        ]
+        scan_start = scan_start_position(named_events) if named_events else LAST_POSITION
+        omissions = {event.position for event in named_events}
+        if not all(position in self.independent_events for position in omissions):
+            later_events = [event for event in self.recorded_events if event.position > scan_start]
+            omissions.update(dependants(later_events, omissions).dropped)
+        positions = sorted(position for position in omissions if position > scan_start)
+        return omissions, [events[position] for position in positions if position in events]
 
 
 @reckoned

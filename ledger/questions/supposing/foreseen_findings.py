@@ -2,7 +2,8 @@
 
 A finding is a detected breach of procedure; it is "cured" once the omission is made good. This
 module has no rules of its own. It computes the findings and the award register twice, with and
-without the unrecorded events (a "rehearsal"), and returns what is new.
+without the unrecorded events (a "rehearsal"), and returns what is new. A `Reckoning` is a memoised
+view of the ledger at one point, and `code(1)` is a season's code.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -25,16 +26,17 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
 from ledger.projections.rosters import rosters
-from ledger.questions.awarding.award_register import AwardTold, quotas_and_awards
+from ledger.questions.awarding.award_register import quotas_and_awards
+from ledger.questions.awarding.award_views import AwardTold
 from ledger.questions.organising.directory import NamesView
-from ledger.questions.supposing.foreseen import before_and_after, unit_of
+from ledger.questions.supposing.previews import before_and_after, unit_of
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings import Finding, findings
 
 _OF_ANY_SEASON = (Cluster.stream_prefix(), Unit.stream_prefix(), ReprimandBatch.stream_prefix())
 """Prefixes of the streams whose events may cause findings in every season."""
 _OF_AWARDS = (Award.stream_prefix(), Guidance.stream_prefix(), Cluster.stream_prefix())
-"""Prefixes of the streams on which the breaches in the award register depend."""
+"""Prefixes of the streams whose events make the preview check the award register for breaches."""
 _NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE"}
 """Codes of the findings that only say that a step is not recorded yet; they are listed last."""
 
@@ -42,8 +44,8 @@ _NOT_RECORDED = {"NO_STANDARDS", "NO_BALLOT", "NOT_PUBLISHED", "NO_FILE"}
 class ForeseenFinding(NamedTuple):
     """A finding or a breach as it would stand after an act, once for all units that have it.
 
-    `is_new` is false for a breach that awards have already, and with which the act takes them a
-    step further. `awards` has a line for each award that a breach concerns, with its units.
+    `is_new` is false for an existing breach of awards that the command proposes or grants anyway.
+    `awards` has a line for each award that a breach concerns, with its units.
     """
 
     code: str
@@ -94,7 +96,7 @@ def findings_caused(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[Fore
     )
     return tuple(
         finding._replace(
-            says=names.within(finding.says),
+            says=names.replace_codes(finding.says),
             clusters=tuple(names.get(c, c) for c in finding.clusters),
         )
         for finding in new_findings
@@ -105,16 +107,12 @@ def _merge_similar(new_findings: Sequence[ForeseenFinding]) -> Iterator[Foreseen
     """Yield as one the findings of a cluster that differ only in the unit that they name."""
     groups: dict[tuple[ForeseenFinding, tuple[str, ...]], list[str]] = {}
     for finding in new_findings:
-        around = (
-            re.split(rf"(?<=\(){re.escape(finding.units[0])}(?=\))", finding.says)
-            if finding.units
-            else []
-        )
-        key = (
-            (finding._replace(says="", units=()), (*around,))
-            if around[1:]
-            else (finding, (finding.says,))
-        )
+        key: tuple[ForeseenFinding, tuple[str, ...]] = finding, (finding.says,)
+        if finding.units:
+            # Split the message at the bracketed unit code; it is rejoined with all units' codes.
+            text_parts = re.split(rf"(?<=\(){re.escape(finding.units[0])}(?=\))", finding.says)
+            if len(text_parts) > 1:
+                key = finding._replace(says="", units=()), tuple(text_parts)
         groups.setdefault(key, []).extend(finding.units)
     for (finding, words), units in groups.items():
         yield finding._replace(says="; ".join(units).join(words), units=(*units,))
@@ -149,11 +147,11 @@ def _clusters_concerned(event: AnyRecorded, members: Mapping[str, set[str]]) -> 
 def _breaches(
     before: Reckoning, after: Reckoning, year: Season, today: date
 ) -> Iterator[ForeseenFinding]:
-    """Yield the register's new breaches, and all those of the awards that come a step further."""
+    """Yield the register's new breaches, and old ones of awards newly proposed or granted."""
     season = year.code(1)
     cut = before.cut
-    rules = after.regulations.of(year, today)
-    former = before.regulations.of(before.state(Season, season), today)
+    rules = after.regulations.for_season(year, today)
+    former = before.regulations.for_season(before.state(Season, season), today)
     _, awards = quotas_and_awards(before, season, former.id)
     _, new_awards = quotas_and_awards(after, season, rules.id)
     old_breaches = {
@@ -169,7 +167,7 @@ def _breaches(
                 key = (breach.code, breach.clause, says, is_new, not breach.serious)
                 groups.setdefault(key, []).append(award)
     names = {award.level: award.level_name for award in new_awards}
-    for (code, clause, says, is_new, unknown), group in groups.items():
+    for (code, clause, says, is_new, only_unrecorded), group in groups.items():
         units = tuple(award.unit for award in group)
         lines = tuple(
             f"{names[level]}: {'; '.join(award.unit for award in group if award.level == level)}"
@@ -177,7 +175,7 @@ def _breaches(
         )
         clusters = tuple(dict.fromkeys(award.cluster for award in group if award.cluster))
         yield ForeseenFinding(
-            code, clause, says, season, rules.id, clusters, units, is_new, lines, unknown
+            code, clause, says, season, rules.id, clusters, units, is_new, lines, only_unrecorded
         )
 
 
@@ -198,7 +196,7 @@ def _findings(
         )
         for finding in (finding for finding in new if _needs_warning(after, finding)):
             clusters_by_finding.setdefault(finding, []).append(cluster)
-    rules = after.regulations.of(season, today).id
+    rules = after.regulations.for_season(season, today).id
     return [
         ForeseenFinding(
             finding.code, finding.clause, finding.says, code, rules, (*its_clusters,),
@@ -219,7 +217,9 @@ def _is_past(finding: Finding, last_recorded: int) -> bool:
 def _needs_warning(reckoning: Reckoning, finding: Finding) -> bool:
     """Return False for a decision's missing notice, and for a head that lowers its own score."""
     if finding.code == "OWN_UNIT":
-        return not all(lowers_points(event.facts) for event in reckoning.chosen(finding.positions))
+        return not all(
+            lowers_points(event.facts) for event in reckoning.events_at(finding.positions)
+        )
     return finding.code != "DECISION_NOT_TOLD"  # no notice can come before its decision
 
 
@@ -235,27 +235,22 @@ def _cluster_findings(
     return [replace(finding, detail="") if finding.detail else finding for finding in all_findings]
 
 
+def _position_free_key(finding: Finding) -> tuple[object, ...]:
+    return finding.says, finding.unit, finding.arose_on, finding.cured_on, len(finding.positions)
+
+
 def _new_findings(before: Sequence[Finding], after: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings that begin, grow or open again, and not those that are only cured.
 
-    One may begin and be cured at once: what is done late is a finding, and is done.
+    One may begin and be cured at once: a step that is taken late is both the breach and its cure.
     """
     old_keys = {
         (finding.code, finding.unit, finding.positions, finding.arose_on) for finding in before
     }
     # A correction gives the steps that it records anew other positions.
-    vanished_keys = {
-        (finding.says, finding.unit, finding.arose_on, finding.cured_on, len(finding.positions))
-        for finding in {*before} - {*after}
-    }
+    vanished_keys = {_position_free_key(finding) for finding in {*before} - {*after}}
     for finding in after:
-        if (
-            finding.says,
-            finding.unit,
-            finding.arose_on,
-            finding.cured_on,
-            len(finding.positions),
-        ) in vanished_keys:
+        if _position_free_key(finding) in vanished_keys:
             continue
         if finding.cured_on is None:
             if finding not in before:

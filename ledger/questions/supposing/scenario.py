@@ -1,4 +1,4 @@
-"""A scenario: the season, the point in time, and what is supposed to be different."""
+"""The input of a what-if query: a season, a point in time, and what is supposed to differ."""
 
 from typing import Annotated, Literal, get_args
 

@@ -1,7 +1,7 @@
-"""Comparison of two placings (allocations of ranks, awards and grades) of one cluster.
+"""Compare two placings (allocations of ranks, awards and grades) of one cluster, unit by unit.
 
-What-ifs, hearings, the stakes of audit signals and the preview before recording all use it. It
-ignores wording, and whether slots are provisional.
+What-if queries, council hearings, audit signals and the preview of a command use it to show what a
+change would affect. It ignores wording, and whether award slots are provisional.
 """
 
 from dataclasses import dataclass
@@ -21,7 +21,7 @@ class Allotment:
     grade: str | None = None
 
     @property
-    def reach(self) -> tuple[str, ...]:
+    def within_reach(self) -> tuple[str, ...]:
         """The codes of what it has or is tied for, its grade last."""
         return *self.awards, *self.tied, *filter(None, [self.grade])
 
@@ -42,11 +42,11 @@ class Shift:
     def at_stake(self) -> set[str]:
         """The awards and grades that the unit has, or is tied for, on one side only."""
         old, new = self.before, self.after
-        return {*old.reach} ^ {*new.reach} | {*old.tied} ^ {*new.tied}
+        return ({*old.within_reach} ^ {*new.within_reach}) | ({*old.tied} ^ {*new.tied})
 
     @property
-    def is_moved(self) -> bool:
-        """Whether more than its total differs."""
+    def changes_outcome(self) -> bool:
+        """Whether its rank differs, or an award or grade is at stake."""
         return self.rank_before != self.rank or bool(self.at_stake)
 
 
@@ -57,8 +57,8 @@ def allotment(placing: Placing, unit: str) -> Allotment:
     return Allotment(
         total=placing.grounds[unit].facts.points,
         rank=placing.ranks.get(unit),
-        awards=placing.gives(unit),
-        tied=placing.may_give(unit),
+        awards=placing.awards_of(unit),
+        tied=placing.tied_awards_of(unit),
         grade=placing.grades[unit].highest if placing.grades else None,
     )
 

@@ -7,7 +7,11 @@ keeps its amount, and an event that only confirmed the points does nothing. For 
 
 The same holds for points (a "figure") stated for a group of criteria or for the total. A
 group's "difference" is its stated points minus the sum of its parts. It is derived again from
-the points that the criteria would have had at that time.
+the points that the criteria would have had at that time. `rest_of(group)` is its key in a mapping
+of points.
+
+A "leaf" is a criterion without parts. Points are given in "layers" (self-score, review, agreement,
+council), where a later layer overrides an earlier one. A "supposed" event is never stored.
 """
 
 from collections import defaultdict
@@ -15,6 +19,7 @@ from collections.abc import Collection, Container, Iterator, Mapping, Sequence
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from itertools import groupby
+from typing import Literal
 
 from ledger.aggregates.scorecard import (
     CardStage,
@@ -26,7 +31,7 @@ from ledger.aggregates.scorecard import (
     Scorecard,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import moves_by_amount, with_restatements
+from ledger.aggregates.scorecard.movements import movements_with_restatements, moves_by_amount
 from ledger.aggregates.scorecard.statement import statement
 from ledger.aggregates.scorecard.terms import AdjustedLayer
 from ledger.kernel.actors import Actor, Role
@@ -35,9 +40,15 @@ from ledger.kernel.events import AnyRecorded, Event, standing
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef, viet
 from ledger.projections.entry_keys import EntryKey
-from ledger.questions.inspecting.corrected import first_acts
+from ledger.questions.inspecting.corrections import original_entry_key
 from ledger.rulebook.leaf import NOTHING
-from ledger.rulebook.unitemised import Groups, above, inner_first, rest_of, within
+from ledger.rulebook.unitemised import (
+    Groups,
+    enclosing_groups,
+    inner_first,
+    lines_in_group,
+    rest_of,
+)
 
 SUPPOSED_PAPER = DocumentRef(printed="giả định")
 
@@ -53,8 +64,8 @@ def _incomputable(cause: str, in_english: str) -> Refused:
 def present_points(card: Scorecard) -> dict[str, Decimal]:
     """Return a scorecard's points, with the self-score where the scorer has given none yet."""
     submissions = [event.facts for event in card.past if type(event.facts) is SelfScoreSubmitted]
-    first = {} if card.own else {n.criterion: n.points for e in submissions[-1:] for n in e.lines}
-    return first | card.counted_points()
+    self_score = submissions[-1].lines if submissions and not card.own else ()
+    return {line.criterion: line.points for line in self_score} | card.counted_points()
 
 
 def points_without(
@@ -64,15 +75,17 @@ def points_without(
     if not history:
         return {}
     dropped_events = (event for event in history if event.position in omissions)
-    entry_of = first_acts(history)
+    entry_of = original_entry_key(history)
     entries = {entry_of(r) for r in dropped_events if type(r.facts) is ReprimandApplied}
     applications = (r for r in history if type(r.facts) is ReprimandApplied)
+    # The deductions that were entered together with an omitted one, as rows of one table.
     table_rows = {r.position for r in applications if entry_of(r) in entries}
     card = Scorecard.folded(history[0].stream, history, omissions)
-    today, what_if = (
-        _carried_points(events, table_rows) for events in (standing(history), card.past)
-    )
-    points = {c: points - what_if[c] + today[c] for c, points in present_points(card).items()}
+    residue_today = _carried_points(standing(history), table_rows)
+    residue_supposed = _carried_points(card.past, table_rows)
+    # Remove what the omitted events left in later values, but keep what voided events left there.
+    points = present_points(card)
+    points = {code: points[code] - residue_supposed[code] + residue_today[code] for code in points}
     if card.groups:
         recorded = Scorecard.folded(card.stream, history)
         present = present_points(recorded)
@@ -96,38 +109,49 @@ def _differences(  # noqa: C901 — one case for each meaning of a figure
     leaf_points: dict[str, Decimal] = {}
     differences: dict[str, Decimal] = {}
     for _, command in groupby(what_if.past, entry_of):
-        at_start, before_change = {**differences}, dict[str, dict[str, Decimal]]()
+        at_start = {**differences}
+        before_change: dict[str, dict[str, Decimal]] = {}
         for event in command:
             card = card.after(event).but(past=(*card.past, event))
             leaves = _leaf_points(card, recorded, table_rows)
             if type(event.facts) is SelfScoreSubmitted:
                 leaf_points, differences = leaves, {}
                 continue
-            for move, itemised_code in with_restatements(event.facts):
+            for move, itemised_code in movements_with_restatements(event.facts):
                 code, line = move.criterion, rest_of(move.criterion)
                 before_change[code] = leaf_points | differences
                 if code not in card.groups:
-                    leaf_points |= {code: leaves[code]} if code in leaves else {}
+                    if code in leaves:
+                        leaf_points[code] = leaves[code]
                     continue
                 differences.setdefault(line, NOTHING)
-                figures: dict[str, Decimal | None] = {}
+                figures: Mapping[str, Decimal | None] = {}  # the points that groups must now have
                 if itemised_code not in {None, code}:
+                    # The event only offsets this command's change of `itemised_code`.
                     if earlier := before_change.get(itemised_code or ""):
-                        outer = (code, *above(card.groups, code))
-                        groups = (
-                            group
-                            for group in outer
-                            if at_start.get(rest_of(group)) or earlier.get(rest_of(group))
-                        )
-                        figures = {group: card.group_figure(group, earlier) for group in groups}
+                        figures = _group_points_to_keep(card, code, earlier, at_start)
                 elif move.before is not None and _moves_by_amount(event, table_rows):
-                    differences[line] += move.after - move.before
-                elif move.before != move.after:
+                    differences[line] += move.after - move.before  # a reprimand keeps its amount
+                elif move.before != move.after:  # newly set points stay
                     figures = {code: move.after}
                 for group, figure in figures.items():
                     if figure is not None:
-                        differences |= card.as_line(group, figure, leaf_points | differences)
+                        differences |= card.line_change(group, figure, leaf_points | differences)
     return differences
+
+
+def _group_points_to_keep(
+    card: Scorecard, group: str, before_change: dict[str, Decimal], at_start: Mapping[str, Decimal]
+) -> dict[str, Decimal | None]:
+    """Return the points before an itemising change, of `group` and the groups that enclose it.
+
+    Only those count that had a difference then, or at the start of the change's command.
+    """
+    return {
+        code: card.group_figure(code, before_change)
+        for code in (group, *enclosing_groups(card.groups, group))
+        if at_start.get(rest_of(code)) or before_change.get(rest_of(code))
+    }
 
 
 def _leaf_points(
@@ -138,41 +162,43 @@ def _leaf_points(
     so_far = tuple(r for r in recorded.past if r.order <= card.past[-1].order)
     if so_far == card.past:
         return points
-    what_if, today = _carried_points(card.past, table_rows), _carried_points(so_far, table_rows)
-    return {c: p - what_if[c] + today[c] for c, p in points.items()}
+    residue_supposed = _carried_points(card.past, table_rows)
+    residue_today = _carried_points(so_far, table_rows)
+    return {code: points[code] - residue_supposed[code] + residue_today[code] for code in points}
 
 
 def _moves_by_amount(event: AnyRecorded, table_rows: Container[int]) -> bool:
-    is_row = event.position in table_rows
-    return is_row or moves_by_amount(event.facts)
+    """Return whether an event means "so many points less or more", rather than "these points"."""
+    return event.position in table_rows or moves_by_amount(event.facts)
 
 
 def _carried_points(
     events: Sequence[AnyRecorded], table_rows: Container[int]
 ) -> dict[str, Decimal]:
-    """Return by criterion the points that absent events left behind in later events' values.
+    """Return by criterion the "residue": points that absent events left in later events' values.
 
     They are cleared when a later author sets new points. If a table of reprimands loses a row,
     its other rows, at the positions `table_rows`, count only by their amounts.
     """
     carry_over = defaultdict[str, Decimal](Decimal)
-    for (_, code), (*rows,) in groupby(
-        statement(events), lambda r: (r.event.position, r.criterion)
-    ):
+    # `statement` lists the changes of points like a bank statement. Of an event's rows, those
+    # before its own bridge the gap to the points that its author saw. A self-score has no code.
+    by_event = groupby(statement(events), lambda row: (row.event.position, row.criterion))
+    for (_, code), event_rows in by_event:
+        rows = list(event_rows)
         event, last = rows[0].event, rows[-1]
-        is_row = event.position in table_rows
         if code is None:
             carry_over.clear()
         elif last.kind == "REMAINDER":
             continue  # A higher layer overrides the event.
-        elif last.amount and not (is_row or moves_by_amount(event.facts)):
+        elif last.amount and not _moves_by_amount(event, table_rows):
             carry_over.pop(code, None)
         else:
             carry_over[code] += sum(row.amount for row in rows[:-1])
     return carry_over
 
 
-def settings(
+def events_setting_points(
     history: Sequence[AnyRecorded],
     gone: Collection[int],
     points: Mapping[str, Decimal],
@@ -198,25 +224,33 @@ def settings(
         # Without its first scoring, a criterion has the self-score rather than no points.
         is_unscored = code not in card.figures(Layer.COUNCIL) and code in actual_card.moved
         if target != present or (is_unscored and card.stage is not CardStage.SUBMITTED):
-            facts = _setting(card, code, present, _in_range(card, code, target, exact=exact))
-            yield (event := hypothetical_event(stream, facts, after := after + 1))
+            facts = _event_setting_criterion(
+                card, code, present, _in_range(card, code, target, exact=exact)
+            )
+            after += 1
+            event = hypothetical_event(stream, facts, after)
+            yield event
             card = card.after(event).but(past=(*card.past, event))
-    if not points.keys() <= card.leaves.keys():
+    has_group_differences = not points.keys() <= card.leaves.keys()
+    if has_group_differences:
+        # Where an event or one of its `lines` states a group's points, `covers` has the criteria.
         # Voided events count here: the points that a voiding gave back can be supposed away.
-        rows = (vars(n) for r in history for n in (r.facts, *vars(r.facts).get("lines", ())))
+        payloads = (vars(event.facts) for event in history)
+        rows = (row for fields in payloads for row in (fields, *map(vars, fields.get("lines", ()))))
         stated_groups = {row["criterion"]: row["covers"] for row in rows if row.get("covers")}
         all_groups = {**stated_groups, **(groups or {}), **card.groups}
-        yield from _group_settings(card, all_groups, points, after, exact=exact)
+        yield from _events_setting_groups(card, all_groups, points, after, exact=exact)
 
 
 def _in_range(card: Scorecard, code: str, points: Decimal, *, exact: bool) -> Decimal:
     """Return points limited to the range of a criterion or group; with `exact`, refuse others."""
     lowest, highest = card.span_of(code)
     if exact and not lowest <= points <= highest:
+        unit = card.unit
         raise _incomputable(
-            f"tiêu chí {code} của {card.code(2)} sẽ có {viet(points)} điểm, ngoài khoảng từ "
+            f"tiêu chí {code} của {unit} sẽ có {viet(points)} điểm, ngoài khoảng từ "
             f"{viet(lowest)} đến {viet(highest)}",
-            f"criterion {code} of {card.code(2)} would have {points} points, outside its range of "
+            f"criterion {code} of {unit} would have {points} points, outside its range of "
             f"{lowest} to {highest}",
         )
     return min(max(points, lowest), highest)
@@ -254,12 +288,17 @@ def _stale_formula_points(cards: Sequence[Scorecard]) -> set[tuple[str, str, Dec
             )
             for code in card.achievements()
         }
-        changes = (due for due in card.outdated_figures(others) if due.how.points != due.standing)
-        stale |= {(card.code(2), due.criterion, due.how.points) for due in changes}
+        changes = (
+            due
+            for due in card.outdated_figures(others)
+            if due.computation.points != due.current_points
+        )
+        for due in changes:
+            stale.add((card.unit, due.criterion, due.computation.points))
     return stale
 
 
-def _group_settings(
+def _events_setting_groups(
     card: Scorecard, groups: Groups, points: Mapping[str, Decimal], after: int, *, exact: bool
 ) -> Iterator[AnyRecorded]:
     """Yield supposed events that give groups the differences in `points`, within their ranges."""
@@ -268,43 +307,43 @@ def _group_settings(
         is_right = points.get(line) in {None, card.figures(Layer.COUNCIL).get(line, NOTHING)}
         if is_right or card.leaves.keys().isdisjoint(covers):
             continue
-        card = card.knowing(group, covers)
+        card = card.with_group(group, covers)
         figures = card.figures(Layer.COUNCIL)
-        before, target = (
-            card.group_figure(group, version)
-            for version in (figures, figures | {line: points[line]})
-        )
+        before = card.group_figure(group, figures)
+        target = card.group_figure(group, figures | {line: points[line]})
         if before is None or target is None:
             continue
         target = _in_range(card, group, target, exact=exact)
         figure = Figure(criterion=group, before=before, after=target, covers=covers)
         facts: Event = CriterionAdjusted(**dict(figure))
-        is_councils = any(code in card.determined for code in within(card.groups, group))
+        is_councils = any(code in card.determined for code in lines_in_group(card.groups, group))
         if is_councils or card.stage is CardStage.SUBMITTED:
             facts = supposed_decision(card, [figure])
-        yield (event := hypothetical_event(card.stream, facts, after := after + 1))
+        after += 1
+        event = hypothetical_event(card.stream, facts, after)
+        yield event
         card = card.after(event)
 
 
-def _setting(card: Scorecard, code: str, before: Decimal, points: Decimal) -> Event:
+def _event_setting_criterion(card: Scorecard, code: str, before: Decimal, points: Decimal) -> Event:
     """Return an event that sets a criterion in its current layer, without changing the stage."""
-    if code in card.determined:
+    if code in card.determined:  # the council has set its points
         return supposed_decision(card, [Figure(criterion=code, before=before, after=points)])
     if card.stage is CardStage.SUBMITTED:  # only the self-score counts yet
-        *_, submission = (e for r in card.past if type(e := r.facts) is SelfScoreSubmitted)
+        *_, submission = (r.facts for r in card.past if type(r.facts) is SelfScoreSubmitted)
         update = {"points": points}
         lines = (
             line.model_copy(update=update) if line.criterion == code else line
             for line in submission.lines
         )
         return submission.model_copy(update={"lines": tuple(lines)})
-    layer: AdjustedLayer = "AGREED" if code in card.settled else "REVIEW"
+    layer: AdjustedLayer = "AGREED" if code in card.settled else "REVIEW"  # settled by the meeting
     return CriterionAdjusted(criterion=code, layer=layer, before=before, after=points)
 
 
 def supposed_decision(card: Scorecard, lines: Sequence[Figure]) -> CouncilScoreDetermined:
     """Return a hypothetical council decision on some criteria; it does not lock the scorecard."""
-    early = not card.is_locked or None
+    early: Literal[True] | None = None if card.is_locked else True
     return CouncilScoreDetermined(lines=tuple(lines), document=SUPPOSED_PAPER, early=early)
 
 

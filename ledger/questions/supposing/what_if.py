@@ -8,6 +8,11 @@ relied on points that the scenario changes. On a scorecard, a later event that s
 them, a later reprimand keeps its amount, and an event that only confirmed points does nothing. The
 same holds for a group or the total. Without its first scoring, a criterion has the self-score.
 Leaving out a correction's error declaration leaves out the whole correction.
+
+A `Reckoning` is a read-only view of the journal at a point in time. The query builds a second one
+for the scenario, runs `_outcomes` on both, and compares the results. A "verdict" is a unit's
+eligibility for an award, a "place" is an award slot, and "ceilings" are the most slots to fill for
+each award. A "figure" is the points of a "line": a criterion, a group of criteria, or the total.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -39,11 +44,16 @@ from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Points, Value
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import MemberResult, histories_of, own_results, result_of
+from ledger.projections.cluster_result import (
+    MemberResult,
+    cluster_histories,
+    member_results,
+    result_from_histories,
+)
 from ledger.projections.criteria import line_of, with_group
-from ledger.projections.directory import Membership, belongs_to
+from ledger.projections.directory import Membership, cluster_on_day
 from ledger.projections.reprimand_account import LineCost
-from ledger.projections.rosters import MemberPlace, places
+from ledger.projections.rosters import MemberPlace, season_members
 from ledger.questions.answer import Answer, cut_view, unknown_season
 from ledger.questions.awarding.award_state import (
     AwardState,
@@ -62,8 +72,8 @@ from ledger.questions.awarding.place_views import (
 )
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.questions.scoring.standings import Standing, grants_of, member_names, rank_members
-from ledger.questions.supposing.foreseen import units_concerned
-from ledger.questions.supposing.left_out import Affected, left_out
+from ledger.questions.supposing.omitted_events import Affected, scenario_omissions
+from ledger.questions.supposing.previews import units_concerned
 from ledger.questions.supposing.scenario import (
     DeductReprimand,
     FindShortcoming,
@@ -78,9 +88,9 @@ from ledger.questions.supposing.shifts import Allotment, Shift, allotment, shift
 from ledger.questions.supposing.supposed_cards import (
     SUPPOSED_PAPER,
     check_formulas,
+    events_setting_points,
     hypothetical_event,
     points_without,
-    settings,
     supposed_decision,
 )
 from ledger.rulebook.case import Facts
@@ -89,7 +99,7 @@ from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.rulebook.unitemised import Groups, above, rest_of
+from ledger.rulebook.unitemised import Groups, enclosing_groups, rest_of
 from ledger.rulebook.validity import status_on
 
 
@@ -155,18 +165,23 @@ class Supposition(Answer):
     """Remaining decisions that relied on something the scenario changes."""
 
 
-class _Case(NamedTuple):
-    """A unit's actual or hypothetical result; `own` is the part compared apart from its slot."""
+class _UnitOutcome(NamedTuple):
+    """A unit's result; `apart_from_slot` is its layer, grade and verdicts regardless of slots."""
 
     outcome: Case
     allotment: Allotment
-    own: tuple[object, ...]
+    apart_from_slot: tuple[object, ...]
     state: AwardState
 
 
+class _ClusterOutcome(NamedTuple):
+    standings: tuple[Standing, ...]
+    places: tuple[PlacesOfAward, ...]
+
+
 class _Outcomes(NamedTuple):
-    units: Mapping[str, _Case]
-    clusters: Mapping[str, tuple[tuple[Standing, ...], tuple[PlacesOfAward, ...]]]
+    units: Mapping[str, _UnitOutcome]
+    clusters: Mapping[str, _ClusterOutcome]
     ceilings: Mapping[str, Mapping[str, int]]
 
 
@@ -189,27 +204,27 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
     season = reckoning.state(Season, scenario.season, undated=True)
     if season.starts_on is None or season.ends_on is None:
         raise unknown_season(ledger, scenario.season)
-    other = ledger.regulations.by_id(scenario.regulation) if scenario.regulation else None
+    supposed_rules = ledger.regulations.by_id(scenario.regulation) if scenario.regulation else None
     scenario = _with_total_lines(reckoning, scenario)
-    without = left_out(ledger.journal, scenario, cut)
-    units = _units(reckoning, scenario, without.events)
+    omissions = scenario_omissions(ledger.journal, scenario, cut)
+    units = _units(reckoning, scenario, omissions.events)
     on = scenario.valid_on or season.ends_on
-    hypothesis = _reckoning_under(reckoning, scenario, without.events)
+    hypothesis = _reckoning_under(reckoning, scenario, omissions.events)
     rosters, would_be = _rosters((reckoning, hypothesis), units, season, on)
-    for cluster in rosters if without.events else ():
+    for cluster in rosters if omissions.events else ():
         check_formulas(
             [reckoning.state(Scorecard, scenario.season, unit) for unit, _ in rosters[cluster]],
             [hypothesis.state(Scorecard, scenario.season, unit) for unit, _ in would_be[cluster]],
         )
     members = (place.unit for code in rosters for place in (*rosters[code], *would_be[code]))
     everyone = [*dict.fromkeys([*units, *members])]
-    rules = ledger.regulations.of(season, on)
+    rules = ledger.regulations.for_season(season, on)
     successor = ledger.regulations.successor(rules, season.council, cut)
-    status = status_on(rules, season.within(on), successor)
+    status = status_on(rules, season.clamp_date(on), successor)
     actual = _outcomes(reckoning, scenario.season, everyone, rosters, rules, status, {})
-    if other:  # a supposed regulation counts as in force
-        rules, status = other, status_on(other, None, successor)
-    ceilings = {} if other else actual.ceilings  # a scenario requests no further award
+    if supposed_rules:  # a supposed regulation counts as in force
+        rules, status = supposed_rules, status_on(supposed_rules, None, successor)
+    ceilings = {} if supposed_rules else actual.ceilings  # a scenario requests no further award
     forecast = _outcomes(hypothesis, scenario.season, everyone, would_be, rules, status, ceilings)
     return Supposition(
         as_of=cut_view(point),
@@ -221,15 +236,15 @@ def what_if(ledger: Ledger, scenario: Scenario) -> Supposition:
         clusters=tuple(
             ClusterSupposed(
                 cluster=code,
-                before=actual.clusters[code][0],
-                after=forecast.clusters[code][0],
-                places_before=actual.clusters[code][1],
-                places_after=forecast.clusters[code][1],
+                before=actual.clusters[code].standings,
+                after=forecast.clusters[code].standings,
+                places_before=actual.clusters[code].places,
+                places_after=forecast.clusters[code].places,
             )
             for code in rosters
         ),
-        consequences=without.consequences,
-        resting=without.resting,
+        consequences=omissions.consequences,
+        resting=omissions.reliant_events,
     )
 
 
@@ -245,10 +260,10 @@ def _rosters(
         cluster
         for clusters in (actual, forecast)
         for unit in units
-        if (cluster := belongs_to(_memberships(clusters, unit, season), on, season)) is not None
+        if (cluster := cluster_on_day(_memberships(clusters, unit, season), on, season)) is not None
     }
     return [
-        {c: places(side[c], season, on) if c in side else [] for c in sorted(of_units)}
+        {c: season_members(side[c], season, on) if c in side else [] for c in sorted(of_units)}
         for side in (actual, forecast)
     ]
 
@@ -266,7 +281,11 @@ def _memberships(clusters: Mapping[str, Cluster], unit: str, season: Season) -> 
 
 
 def _units(reckoning: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecorded]) -> list[str]:
-    """Return the units that a scenario names."""
+    """Return the units that a scenario names, or that its events and decisions concern.
+
+    If there are none, a change of regulation or guidance concerns every unit with a scorecard;
+    any other scenario raises Unknown.
+    """
     units = [*scenario.units, *units_concerned(left_out)]
     for decision in scenario.decisions:
         match decision:
@@ -294,23 +313,21 @@ def _units(reckoning: Reckoning, scenario: Scenario, left_out: Sequence[AnyRecor
 
 def _with_total_lines(reckoning: Reckoning, scenario: Scenario) -> Scenario:
     """Return a scenario in which `TOTAL` names the total, unless a card has such a criterion."""
-    decisions = [
-        decision.model_copy(update={"criterion": TOTAL_LINE})
-        if isinstance(decision, SetLine | DeductReprimand)
-        and decision.criterion == "TOTAL"
-        and not reckoning.state(Scorecard, scenario.season, decision.unit).has("TOTAL")
-        else decision
-        for decision in scenario.decisions
-    ]
+    decisions = [*scenario.decisions]
+    for index, decision in enumerate(scenario.decisions):
+        if isinstance(decision, SetLine | DeductReprimand) and decision.criterion == "TOTAL":
+            card = reckoning.state(Scorecard, scenario.season, decision.unit)
+            if not card.has_criterion_or_group("TOTAL"):
+                decisions[index] = decision.model_copy(update={"criterion": TOTAL_LINE})
     return scenario.model_copy(update={"decisions": tuple(decisions)})
 
 
 def _dispute(reckoning: Reckoning, season: str, code: str) -> Dispute:
     dispute = reckoning.state(Dispute, season, code, undated=True)
     if not dispute.version:
-        raise Unknown(phrase("không có ý kiến khác nhau mang mã {code}", code=code)).among(
-            Dispute.stream_prefix(season), code
-        )
+        raise Unknown(
+            phrase("không có ý kiến khác nhau mang mã {code}", code=code)
+        ).with_missing_code(Dispute.stream_prefix(season), code)
     return dispute
 
 
@@ -318,13 +335,16 @@ def _reckoning_under(
     reckoning: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
 ) -> Reckoning:
     """Return a view of the journal without the omitted events, plus the hypothetical ones."""
-    coming: list[AnyRecorded] = []
+    added_events: list[AnyRecorded] = []
     omissions = {r.position for r in without}
-    points_by_card, groups = _points(reckoning, scenario, without)
+    points_by_card, groups = _supposed_points(reckoning, scenario, without)
     for stream, points in points_by_card.items():
-        history, after = reckoning.histories([stream])[stream], reckoning.cut.position + len(coming)
-        coming += settings(history, omissions, points, after, groups.get(stream), exact=True)
-    remaining = reckoning.supposing(coming, without)
+        history = reckoning.histories([stream])[stream]
+        after = reckoning.cut.position + len(added_events)
+        added_events += events_setting_points(
+            history, omissions, points, after, groups.get(stream), exact=True
+        )
+    remaining = reckoning.supposing(added_events, without)
     cards: dict[str, Scorecard] = {}
 
     def card_of(unit: str) -> Scorecard:
@@ -333,23 +353,23 @@ def _reckoning_under(
             cards[stream] = remaining.state(Scorecard, scenario.season, unit)
         return cards[stream]
 
-    for offset, decision in enumerate(scenario.decisions, start=len(coming) + 1):
-        stream, facts = _event(reckoning, scenario.season, decision, card_of)
+    for offset, decision in enumerate(scenario.decisions, start=len(added_events) + 1):
+        stream, facts = _event_of_decision(reckoning, scenario.season, decision, card_of)
         if facts is not None:
-            coming.append(
-                event := hypothetical_event(stream, facts, reckoning.cut.position + offset)
-            )
+            event = hypothetical_event(stream, facts, reckoning.cut.position + offset)
+            added_events.append(event)
             if stream in cards:
                 cards[stream] = cards[stream].after(event)
-    return reckoning.supposing(coming, without)
+    return reckoning.supposing(added_events, without)
 
 
-def _points(
+def _supposed_points(
     reckoning: Reckoning, scenario: Scenario, without: Sequence[AnyRecorded]
 ) -> tuple[dict[str, dict[str, Decimal]], dict[str, Groups]]:
-    """Return the points of the scorecards that lose events, or whose reprimands cost otherwise.
+    """Return the hypothetical points, by stream and criterion, of the scorecards that change.
 
-    The second result has by scorecard the groups on which points are supposed to be deducted.
+    Those are the scorecards that lose events, or on which a reprimand is withdrawn or added. The
+    second result has, by stream, the groups of criteria of those on which a reprimand is added.
     """
     omissions = {r.position for r in without}
     scenario_events = [r for r in without if r.position in scenario.without]
@@ -362,24 +382,23 @@ def _points(
         points = points_by_card[stream] = points_without(history, omissions)
         if stream in costs:
             base = points_without(history, {r.position for r in scenario_events})
-            _give_back(
-                reckoning.state(Scorecard, scenario.season, Scorecard.part(stream, "unit")),
-                points,
-                base,
-                costs[stream],
-            )
+            card = reckoning.state(Scorecard, scenario.season, Scorecard.part(stream, "unit"))
+            _give_back(card, points, base, costs[stream])
     groups: dict[str, Groups] = {}
     for deduction in deductions:
         code = deduction.criterion
         card = reckoning.state(Scorecard, scenario.season, deduction.unit)
-        card, points = with_group(reckoning, card, code), points_by_card[card.stream]
-        if not points.keys() >= {*card.groups.get(code, [code])} or not card.has(code):
+        points = points_by_card[card.stream]
+        card = with_group(reckoning, card, code)
+        is_fully_scored = points.keys() >= {*card.groups.get(code, [code])}
+        if not (is_fully_scored and card.has_criterion_or_group(code)):
             raise _no_criterion(deduction.unit, code)
         card_groups = groups[card.stream] = {**groups.get(card.stream, {}), **card.groups}
         card = card.but(groups=card_groups)
         figure = card.group_figure(code, points) if code in card_groups else points[code]
-        card.check_points(code, left := (figure or NOTHING) - deduction.points)
-        points |= card.as_line(code, left, points)
+        remainder = (figure or NOTHING) - deduction.points
+        card.check_points(code, remainder)
+        points |= card.line_change(code, remainder, points)
     return points_by_card, groups
 
 
@@ -389,22 +408,29 @@ def _give_back(
     base: Mapping[str, Decimal],
     costs: Mapping[str, Sequence[LineCost]],
 ) -> None:
-    """Add to `points` what withdrawn documents cost; `base` are the points with those documents."""
-    for group in {group for code in costs for group in above(card.groups, code)} - costs.keys():
-        # A figure stated since for a group above contains the deduction, so it rises too.
+    """Restore to `points`, in place, what the withdrawn reprimands had deducted (`costs`).
+
+    `base` has the points with those reprimands. Each criterion is clamped between its `base` plus
+    the least and plus the most that they can have cost.
+    """
+    outer_groups = {group for code in costs for group in enclosing_groups(card.groups, code)}
+    for group in outer_groups - costs.keys():
+        # Points that were since stated for an enclosing group contain the deduction. Keeping the
+        # group's "rest" (its points minus the sum of its criteria) makes them rise too.
         points[rest_of(group)] = base.get(rest_of(group), NOTHING)
-    for code, lines in costs.items():
-        # An event that also had other grounds stays, so the document's cost is a range.
-        if (line := line_of(card, code)) in base and (line in points or code in card.groups):
-            least, most = sum(n.least for n in lines), sum(n.most for n in lines)
-            now = points.get(line, NOTHING)
-            points[line] = min(max(now, base[line] + least), base[line] + most)
+    for code, line_costs in costs.items():
+        line = line_of(card, code)  # for a group, its rest
+        if line in base and (line in points or code in card.groups):
+            # An event that also had other grounds stays, so the document's cost is a range.
+            lowest = base[line] + sum(cost.least for cost in line_costs)
+            highest = base[line] + sum(cost.most for cost in line_costs)
+            points[line] = min(max(points.get(line, NOTHING), lowest), highest)
 
 
 def _withdrawn_costs(
     reckoning: Reckoning, scenario: Scenario
 ) -> dict[str, dict[str, list[LineCost]]]:
-    """Return by scorecard and criterion what the withdrawn documents cost, in any copy."""
+    """Return by scorecard and criterion what withdrawn reprimands, or their originals, cost."""
     season, decisions = scenario.season, scenario.decisions
     withdrawals = {(season, d.batch, d.document) for d in decisions if type(d) is WithdrawReprimand}
     papers = reprimands_in(reckoning, season) if withdrawals else ()
@@ -414,9 +440,9 @@ def _withdrawn_costs(
         if (row.season, row.batch, row.code) in withdrawals
     }
     costs: dict[str, dict[str, list[LineCost]]] = {}
-    for paper in (
-        row for row in papers if (row.unit, row.place) in paper_keys and row.belongs_to == season
-    ):
+    for paper in papers:
+        if (paper.unit, paper.place) not in paper_keys or paper.belongs_to != season:
+            continue
         for line in paper.lines:
             lines = costs.setdefault(Scorecard.stream_id(season, paper.unit), {})
             lines.setdefault(line.criterion, []).append(line)
@@ -431,10 +457,10 @@ def _no_criterion(unit: str, criterion: str) -> Unknown:
     )
 
 
-def _event(
+def _event_of_decision(
     reckoning: Reckoning, season: str, decision: Supposed, card_of: Callable[[str], Scorecard]
 ) -> tuple[str, Event | None]:
-    """Return the event that a supposed decision would record, and its stream."""
+    """Return a supposed decision's stream and event; ("", None) for one on a reprimand."""
     match decision:
         case UpholdDisagreement(disagreement=code):
             dispute = _dispute(reckoning, season, code)
@@ -452,10 +478,10 @@ def _event(
                 criterion=matter.criterion,
                 points=dispute.claimed,
             )
-            return _event(reckoning, season, line, card_of)
+            return _event_of_decision(reckoning, season, line, card_of)
         case SetLine(unit=unit, criterion=criterion, points=points):
             card = with_group(reckoning, card_of(unit), criterion)
-            if not card.has(criterion):
+            if not card.has_criterion_or_group(criterion):
                 raise _no_criterion(unit, criterion)
             card.check_points(criterion, points)
             before = card.figure(criterion, Layer.COUNCIL)
@@ -483,12 +509,12 @@ def _event(
             shortcoming = ShortcomingFound(code="gia-dinh", kind=kind, document=SUPPOSED_PAPER)
             return Conduct.stream_id(season, unit), shortcoming
         case WithdrawReprimand() | DeductReprimand():
-            return "", None
+            return "", None  # no event of their own: `_supposed_points` has accounted for them
 
 
-def _compare_unit(unit: str, actual: _Case, forecast: _Case) -> UnitSupposed:
+def _compare_unit(unit: str, actual: _UnitOutcome, forecast: _UnitOutcome) -> UnitSupposed:
     shift = shift_of(unit, actual.allotment, forecast.allotment)
-    is_changed = shift.before != shift.after or actual.own != forecast.own
+    is_changed = shift.before != shift.after or actual.apart_from_slot != forecast.apart_from_slot
     return UnitSupposed(
         unit=unit, before=actual.outcome, after=forecast.outcome, changed=is_changed, shift=shift,
         states=StatePair(unit, actual.state, forecast.state),
@@ -505,12 +531,11 @@ def _outcomes(
     given_ceilings: Mapping[str, Mapping[str, int]],
 ) -> _Outcomes:
     """Return the verdicts, grades and places of units and clusters, recorded or supposed."""
-    is_adopted = (
-        rules.id
-        == reckoning.regulations.of(
-            reckoning.state(Season, season), reckoning.valid_on or date.max
-        ).id
+    recorded_season = reckoning.state(Season, season)
+    adopted_rules = reckoning.regulations.for_season(
+        recorded_season, reckoning.valid_on or date.max
     )
+    is_adopted = rules.id == adopted_rules.id
 
     def drop_foreign_grade(facts: Facts) -> Facts:
         """Drop a grade that was decided under another regulation."""
@@ -521,9 +546,10 @@ def _outcomes(
         share: Allotment,
         state: AwardState,
         row: Standing | None = None,
-        full: Placing | None = None,
-    ) -> _Case:
-        facts, grade = drop_foreign_grade(member.facts), row.grade if row else None
+        uncapped_placing: Placing | None = None,
+    ) -> _UnitOutcome:
+        facts = drop_foreign_grade(member.facts)
+        grade = row.grade if row else None
         if rules.grades and grade is None:
             grade = grade_of_unit(grade_of(facts, rules), facts, rules)
         verdicts = [*assess_each(facts, rules, rules.requestable)]
@@ -533,33 +559,35 @@ def _outcomes(
             lacking=member.score.lacking,
             regulation=rules.id,
             regulation_status=status,
-            verdicts=verdict_views(verdicts, rules, full, member.unit),
+            verdicts=verdict_views(verdicts, rules, uncapped_placing, member.unit),
             grade=grade,
             place=row.place if row else None,
         )
         own_verdicts = verdict_views(verdicts, rules, None, member.unit)
-        return _Case(outcome, share, (outcome.layer, own_verdicts, grade), state)
+        return _UnitOutcome(outcome, share, (outcome.layer, own_verdicts, grade), state)
 
     cases, clusters, ceilings = {}, {}, {**given_ceilings}
-    day = reckoning.state(Season, season, undated=True).within(reckoning.valid_on or date.max)
+    day = reckoning.state(Season, season, undated=True).clamp_date(reckoning.valid_on or date.max)
     for cluster, members in rosters.items():
-        histories = histories_of(reckoning, season, cluster, members)
+        histories = cluster_histories(reckoning, season, cluster, members)
         if not is_adopted:
             histories = {s: past for s, past in histories.items() if not UnitGrade.owns(s)}
-        result = result_of(season, cluster, members, rules, histories)
-        if cluster not in ceilings:
-            ceilings[cluster] = result.as_asked.ceilings
+        result = result_from_histories(season, cluster, members, rules, histories)
+        if cluster not in ceilings:  # fill no slots of the awards that nobody requested
+            ceilings[cluster] = result.as_requested.ceilings
         capped_result = replace(result, ceilings=ceilings[cluster])
-        placing, full = capped_result.placing, result.placing if result.is_placed else None
+        placing = capped_result.placing
+        # Verdicts use the whole quota, and only if they can depend on the cluster's other units.
+        uncapped_placing = result.placing if result.needs_placing else None
         names = member_names(reckoning, members, day)
         grants = grants_of(member.award for member in result.units.values())
         rows = rank_members(members, result.scores, names, rules, placing, grants)
-        clusters[cluster] = rows, places_of_awards(placing, rules)
+        clusters[cluster] = _ClusterOutcome(rows, places_of_awards(placing, rules))
         for row in (row for row in rows if not row.left_on):
             share = allotment(placing, row.unit)
             state = award_state(capped_result, row.unit)
-            cases[row.unit] = case(result.units[row.unit], share, state, row, full)
-    others = own_results(reckoning, season, (unit for unit in units if unit not in cases), rules)
+            cases[row.unit] = case(result.units[row.unit], share, state, row, uncapped_placing)
+    others = member_results(reckoning, season, (unit for unit in units if unit not in cases), rules)
     for unit, member in others.items():
         cases[unit] = case(
             member, Allotment(total=member.score.figure), state_outside_clusters(member)

@@ -20,10 +20,10 @@ from ledger.questions.working_year.calendar import cluster_duties, dossiers_in
 from ledger.questions.working_year.duties import Duty
 from ledger.rulebook.leadership import Leads
 
-SOON = timedelta(days=45)
+BOARD_HORIZON = timedelta(days=45)
 """How far ahead a duty is on the board."""
 
-ACTS: Mapping[str, str] = {
+COMMAND_FOR_DUTY: Mapping[str, str] = {
     "ADOPT": "year.adopt-document",
     "AGREED_REPORT": "year.report-agreed-scores",
     "CONCURRENCE": "meeting.propose",
@@ -46,20 +46,20 @@ ACTS: Mapping[str, str] = {
     "YEAREND": "cluster.hold-conference",
 }
 """The command that fulfils a duty, keyed by the duty's code or by its part before the first `_`."""
-_PASSED = frozenset({"MISSING", "BEFORE_LEDGER"})
+_OVERDUE_STATES = frozenset({"MISSING", "BEFORE_LEDGER"})
 LEADS: Mapping[Role, Leads] = {Role.HEAD: "HEAD", Role.DEPUTY: "DEPUTY"}
-_OVERSEE = frozenset({*LEADS, Role.STANDING_BODY})
+_OVERSEEING_ROLES = frozenset({*LEADS, Role.STANDING_BODY})
 
 
 @dataclass(frozen=True, kw_only=True)
 class WorkView:
-    """Equal duties of one cluster: `units` are those that they concern, `days` how late they are.
+    """One item on a board: equal duties, merged. `units` are those that they concern.
 
-    `act` meets the duty, and `urges` is the part of the calendar by which a reminder names it.
-    `batch` is the month whose documents the office forwards. `at_latest`: the day is counted from
-    the last lawful day of a conference whose own day nobody has named. `reminded_by` has the last
-    reminder of each duty, and is empty as long as one of them has none. `before_ledger`: they were
-    due before the ledger began, so they may have been done.
+    `days` is how late they are, and `act` the command that fulfils them. `urges` is the duty's
+    code, which a reminder cites. `batch` is the month whose reprimands are to be forwarded.
+    `at_latest`: `due` is counted from the last lawful day of a conference that has no date yet.
+    `reminded_by` has the last reminder of each duty, and is empty as long as one of them has none.
+    `before_ledger`: they were due before the ledger began, so they may have been done.
     """
 
     name: str
@@ -124,11 +124,14 @@ def boards(
     season_at(ledger, season, upto)
     reckoning = ledger.reckoning(Cut(upto.position, valid_on))
     dossiers = dossiers_in(ledger, reckoning, season, on)
+    # A dossier holds one cluster's events of the season; `code(1)` is the cluster's code.
     clusters = tuple(dossier.cluster.code(1) for dossier in dossiers)
     conferences = [
         UnnamedConference(cluster=dossier.cluster.code(1), latest=latest)
         for dossier in dossiers
-        if dossier.rules.leads and (latest := dossier.unnamed_until) and on >= _month_before(latest)
+        if dossier.rules.leads
+        and (latest := dossier.undated_conference_due)
+        and on >= _month_before(latest)
     ]
     present = (
         ledger.reckoning().states(Cluster) if any(actor.role in LEADS for actor in roles) else {}
@@ -140,12 +143,15 @@ def boards(
             own_clusters = tuple(
                 code for code in clusters if present[code].holder(leads, on, season) == actor.body
             )
-        owes, is_owed = _work(reckoning, season, own_clusters, actor, on, before_ledger)
+        owes, is_owed = _own_and_overseen_duties(
+            reckoning, season, own_clusters, actor, on, before_ledger
+        )
         return Board(
             as_of=cut_view(moment), valid_on=valid_on, season=season, on=on,
             own=owes, others=is_owed,
             unnamed=tuple(
-                row for row in conferences if row.cluster in own_clusters and actor.role in _OVERSEE
+                row for row in conferences
+                if row.cluster in own_clusters and actor.role in _OVERSEEING_ROLES
             ),
         )  # fmt: skip
 
@@ -153,7 +159,7 @@ def boards(
 
 
 @reckoned
-def _work(
+def _own_and_overseen_duties(
     reckoning: Reckoning,
     season: str,
     clusters: tuple[str, ...],
@@ -170,9 +176,9 @@ def _work(
         for duty in cluster_duties(reckoning, season, cluster, on):
             if not _is_near(duty, on) or (duty.state == "BEFORE_LEDGER" and not before_ledger):
                 continue
-            if actor.role in LEADS if duty.owed.role is Role.HEAD else _is_owed_by(duty, actor):
+            if _is_owed_by(duty, actor):
                 own_duties.append((cluster, duty))
-            elif duty.state in _PASSED and actor.role in _OVERSEE:
+            elif duty.state in _OVERDUE_STATES and actor.role in _OVERSEEING_ROLES:
                 others.append((cluster, duty))
     return tuple(_merge_equal_duties(own_duties)), tuple(_merge_equal_duties(others))
 
@@ -186,15 +192,19 @@ def _is_near(duty: Duty, on: date) -> bool:
     """Return whether a duty is still to be done, and is late or due soon."""
     if duty.done_on is not None:
         return False
-    return duty.state in _PASSED or (duty.due is not None and on <= duty.last <= on + SOON)
+    return duty.state in _OVERDUE_STATES or (
+        duty.due is not None and on <= duty.last_day <= on + BOARD_HORIZON
+    )
 
 
 def _is_owed_by(duty: Duty, actor: Actor) -> bool:
     """Return whether `actor` must do a duty.
 
-    The secretariat does the duties assigned to its council, and a party committee's
-    organisation board does the committee's.
+    The deputy shares the head's duties, and a party committee's organisation board does the
+    committee's. The secretariat's duties carry the council's code, so only its role is compared.
     """
+    if duty.owed.role is Role.HEAD:
+        return actor.role in LEADS
     if (duty.owed.role, actor.role) == (Role.PARTY_COMMITTEE, Role.PARTY_ORG_COMMITTEE):
         return True
     is_our_body = actor.role is Role.STANDING_BODY or duty.owed.code in {None, actor.body}
@@ -206,10 +216,9 @@ def _merge_equal_duties(duties: Iterable[tuple[str, Duty]]) -> Iterator[WorkView
     groups: dict[tuple[object, ...], list[tuple[str, Duty]]] = defaultdict(list)
     for cluster, duty in duties:
         own_cluster = cluster if duty.unit or duty.owed.code else None
-        groups[duty.name, duty.last, duty.owed.role, own_cluster, duty.before_ledger].append(
-            (cluster, duty)
-        )
-    for rows in sorted(groups.values(), key=lambda rows: (rows[0][1].last, rows[0][1].name)):
+        key = duty.name, duty.last_day, duty.owed.role, own_cluster, duty.before_ledger
+        groups[key].append((cluster, duty))
+    for rows in sorted(groups.values(), key=lambda rows: (rows[0][1].last_day, rows[0][1].name)):
         first = rows[0][1]
         of_cluster = first.unit is not None or first.owed.code is not None
         reminders = [max(duty.reminded_by, default=0) for _, duty in rows]
@@ -217,16 +226,16 @@ def _merge_equal_duties(duties: Iterable[tuple[str, Duty]]) -> Iterator[WorkView
             name=first.name, clause=first.clause, cluster=rows[0][0] if of_cluster else None,
             units=tuple(dict.fromkeys(d.unit for _, d in rows if d.unit)),
             owed_by=first.owed.role.viet, due=first.due.last if first.due else None,
-            days=first.days, act=act_for(first.key), urges=first.code,
+            days=first.days, act=command_for_duty(first.key), urges=first.code,
             batch=first.part if first.code == "REPRIMANDS" else None, at_latest=first.at_latest,
             reminded_by=tuple(sorted({*reminders})) if all(reminders) else (),
             before_ledger=first.before_ledger,
         )  # fmt: skip
 
 
-def act_for(duty: str) -> str | None:
+def command_for_duty(duty: str) -> str | None:
     """Return the act that meets a duty of the calendar; None if no act of the ledger does."""
     code, _, unit = duty.partition("/")
     if unit and code.startswith("REPORT_"):
         return "year.report-unit"
-    return ACTS.get(code) or ACTS.get(code.partition("_")[0])
+    return COMMAND_FOR_DUTY.get(code) or COMMAND_FOR_DUTY.get(code.partition("_")[0])

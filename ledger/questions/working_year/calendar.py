@@ -7,6 +7,10 @@ Findings can be asked for a cluster, a unit or a season.
 
 A duty is "before the ledger" if it was due before the ledger came into use and nothing is
 recorded of it, so it may well have been done.
+
+A `Reckoning` reads the journal at a `Cut`, a point in time; `@reckoned` caches a function of it.
+`DutyTold` and `DutyFinding` are the display forms ("views"). A finding's `as_unknown` is the text
+to show instead of `says` if it is before the ledger. `code(1)` is an aggregate's own code.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -29,21 +33,24 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import AsOf, Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
-from ledger.questions.owed.terms import OwedTold
-from ledger.questions.quotations import days_in_english, in_figures
-from ledger.questions.working_year.dossier import Dossier, Upto, cluster_dossier, dossier
+from ledger.questions.owed.debt_types import OwedTold
+from ledger.questions.quotations import bilingual_days, bilingual_number
+from ledger.questions.working_year.dossier import Dossier, JournalUpToCut, cluster_dossier, dossier
 from ledger.questions.working_year.duties import VIET_STATE, Duty, duties
-from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN
+from ledger.questions.working_year.duties.duty import DAY_NOT_KNOWN, NOT_KNOWN_IF_DONE
 from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import Finding, findings
-from ledger.questions.working_year.findings.absences import LACKING_NAMES, rests_on_absence
-from ledger.questions.working_year.findings.complaints import decided_below
+from ledger.questions.working_year.findings.complaints import complaints_decided_too_low
 from ledger.questions.working_year.findings.conflicts import conflicting_grounds
 from ledger.questions.working_year.findings.duties import findings_on_duties, voided_before_ledger
 from ledger.questions.working_year.findings.impossible import impossible_streams
-from ledger.questions.working_year.findings.signed_papers import of_signed_papers
-from ledger.questions.working_year.findings.year import as_of_its_day
-from ledger.rulebook.awarding import not_recorded
+from ledger.questions.working_year.findings.signed_papers import signed_paper_findings
+from ledger.questions.working_year.findings.unrecorded_steps import (
+    MISSING_STEP_NAMES,
+    rests_on_absence,
+)
+from ledger.questions.working_year.findings.year import findings_as_of_day
+from ledger.rulebook.awarding import describe_unrecorded_steps
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.validity import status_on
 
@@ -82,9 +89,9 @@ class DutyTold:
     day_assumed: bool = False
 
     @property
-    def state_said(self) -> str:
+    def state_label(self) -> str:
         """Return the state as a reader is told it."""
-        return NOT_KNOWN if self.before_ledger else self.state_name
+        return NOT_KNOWN_IF_DONE if self.before_ledger else self.state_name
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -125,15 +132,17 @@ def unrecorded_steps(
 
     `extra_steps` adds pairs of a cluster and a step's display name.
     """
-    codes: dict[str, set[str]] = {}
+    codes: dict[str, set[str]] = {}  # by cluster; an extra step's name serves as its code
     for finding in all_findings:
         if finding.is_unrecorded_step and not finding.cured_on:
             codes.setdefault(finding.cluster or "", set()).add(finding.finding)
-    names = dict(LACKING_NAMES)
+    names = dict(MISSING_STEP_NAMES)
     for cluster, name in extra_steps:
         codes.setdefault(cluster, set()).add(name)
         names[name] = name
-    return {cluster: not_recorded(lacking, names) for cluster, lacking in codes.items()}
+    return {
+        cluster: describe_unrecorded_steps(lacking, names) for cluster, lacking in codes.items()
+    }
 
 
 class Calendar(Answer):
@@ -176,7 +185,7 @@ class Findings(Answer):
     unrecorded_duties: int = 0
 
 
-def borne_out(all_findings: Iterable[DutyFinding]) -> list[DutyFinding]:
+def substantive_findings(all_findings: Iterable[DutyFinding]) -> list[DutyFinding]:
     """Return the findings that a summary lists: those that say more than «not recorded»."""
     return [
         finding
@@ -185,20 +194,25 @@ def borne_out(all_findings: Iterable[DutyFinding]) -> list[DutyFinding]:
     ]
 
 
-def unrecorded_duties_said(count: int) -> str:
+def describe_unrecorded_duties(count: int) -> str:
     """Return a sentence that `count` duties predate the ledger; empty if there are none."""
     says = phrase(
-        "{count} việc có hạn trước khi dùng sổ: {state}", count=in_figures(count), state=NOT_KNOWN
+        "{count} việc có hạn trước khi dùng sổ: {state}",
+        count=bilingual_number(count),
+        state=NOT_KNOWN_IF_DONE,
     )
     return says if count else ""
 
 
-def unrecorded_duties(by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | None = None) -> int:
+def count_unrecorded_duties(
+    by_cluster: Mapping[str, Sequence[DutyTold]], unit: str | None = None
+) -> int:
     """Count the duties from before the ledger; one that several clusters share counts once."""
     distinct_duties = set[tuple[str, str | None]]()
     for cluster, views in by_cluster.items():
         for duty in views:
             if duty.before_ledger and unit in {None, duty.unit}:
+                # A unit may have been in two clusters, and the office owes its duties to all.
                 is_shared = duty.unit or duty.owed_by.role == Role.OFFICE
                 distinct_duties.add((duty.duty, None if is_shared else cluster))
     return len(distinct_duties)
@@ -230,7 +244,7 @@ def calendar(
 
 
 def duties_of_cluster(ledger: Ledger, season: str, cluster: str) -> tuple[DutyTold, ...]:
-    """Return the duties of a cluster's year now; none if it had no member in the season."""
+    """Return a cluster's duties today; none if the season or the cluster is unknown."""
     try:
         return calendar(ledger, season, cluster).duties
     except Unknown:
@@ -244,23 +258,23 @@ def subscription_calendar(ledger: Ledger, season: str, cluster: str) -> Calendar
     is no such season or cluster.
     """
     cut, _ = ledger.cut(None, None)
-    reader = _Noting(Upto(ledger.journal, cut))
+    reader = _NewestEventTracker(JournalUpToCut(ledger.journal, cut))
     year = dossier(reader, season, cluster, ledger.today(), regulations=ledger.regulations)
     return _calendar(AsOf(reader.last.position, reader.last.recorded_at), year, None)
 
 
-class _Noting:
+class _NewestEventTracker:
     """Wraps a dossier's event source, and remembers in `last` the newest event that was read."""
 
     last: AnyRecorded
 
-    def __init__(self, reader: Upto) -> None:
-        self._read = reader
+    def __init__(self, reader: JournalUpToCut) -> None:
+        self._reader = reader
         self.streams = reader.streams
 
     def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
         """Return the events of streams by stream."""
-        histories = self._read.histories(streams)
+        histories = self._reader.histories(streams)
         previous = [self.last] if hasattr(self, "last") else []
         newest = [*previous, *(history[-1] for history in histories.values() if history)]
         if newest:
@@ -276,9 +290,11 @@ def _calendar(moment: AsOf, dossier: Dossier, valid_on: date | None) -> Calendar
         as_of=cut_view(moment), valid_on=valid_on, season=dossier.code,
         cluster=dossier.cluster.code(1),
         name=dossier.cluster.names.last, on=dossier.on, regulation=dossier.rules.id,
-        regulation_status=status_on(dossier.rules, dossier.season.within(dossier.on), successor),
+        regulation_status=status_on(
+            dossier.rules, dossier.season.clamp_date(dossier.on), successor
+        ),
         conference_on=dossier.conference.day if dossier.conference else None,
-        conference_latest=dossier.unnamed_until, at_latest=tuple(sorted(at_latest)),
+        conference_latest=dossier.undated_conference_due, at_latest=tuple(sorted(at_latest)),
         ended_on=dossier.cluster.to_day,
         duties=tuple(_duty_view(duty, dossier.rules) for duty in all_duties),
     )  # fmt: skip
@@ -293,14 +309,14 @@ def findings_of_cluster(
     reckoning = ledger.reckoning(cut)
     year = cluster_dossier(reckoning, season, cluster, ledger.day_asked(as_of, valid_on))
     of_papers = (
-        _finding_view(finding, cluster) for _, finding in of_signed_papers(ledger, cut, [year])
+        _finding_view(finding, cluster) for _, finding in signed_paper_findings(ledger, cut, [year])
     )
     views = [
         *_missed_duty_findings(reckoning, season, cluster, year.on),
         *_faults(reckoning, season, cluster, year.on),
     ]
     views = sorted([*views, *of_papers], key=_order)
-    return _answer(
+    return _findings_answer(
         ledger, moment, reckoning, [year], year.season, year.on, tuple(views), cluster=cluster
     )
 
@@ -324,12 +340,14 @@ def findings_of_unit(
                 unit=unit,
                 season=season,
             )
-        ).among(Unit.stream_prefix(), unit)
+        ).with_missing_code(Unit.stream_prefix(), unit)
     views = tuple(
         finding for finding in findings_in(ledger, reckoning, dossiers) if finding.unit == unit
     )
     last = dossiers[-1]
-    return _answer(ledger, moment, reckoning, dossiers, last.season, last.on, views, unit=unit)
+    return _findings_answer(
+        ledger, moment, reckoning, dossiers, last.season, last.on, views, unit=unit
+    )
 
 
 def findings_of_season(
@@ -341,7 +359,7 @@ def findings_of_season(
     reckoning = ledger.reckoning(cut)
     on = ledger.day_asked(as_of, valid_on)
     years = dossiers_in(ledger, reckoning, season, on)
-    return _answer(
+    return _findings_answer(
         ledger, moment, reckoning, years, of_season, on, findings_in(ledger, reckoning, years)
     )
 
@@ -355,7 +373,7 @@ def findings_in(
     season, on = dossiers[0].code, dossiers[0].on
     clusters = [dossier.cluster.code(1) for dossier in dossiers]
     views = _findings_of_clusters(reckoning, season, (*clusters,), on)
-    of_papers = of_signed_papers(ledger, reckoning.cut, dossiers)
+    of_papers = signed_paper_findings(ledger, reckoning.cut, dossiers)
     paper_views = _without_duplicates(
         reckoning,
         season,
@@ -385,16 +403,18 @@ def _missed_duty_findings(
     all_duties = cluster_duties(reckoning, season, cluster, on)
     year = cluster_dossier(reckoning, season, cluster, on)
     omissions = (*findings_on_duties(all_duties), *voided_before_ledger(year, all_duties))
-    return tuple(_finding_view(finding, cluster) for finding in as_of_its_day(year, omissions))
+    return tuple(_finding_view(finding, cluster) for finding in findings_as_of_day(year, omissions))
 
 
 @reckoned
 def _faults(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyFinding, ...]:
     """Return a cluster's findings other than those on duties and on signed documents."""
     year = cluster_dossier(reckoning, season, cluster, on)
-    faults = (*findings(year, ()), *impossible_streams(year), *conflicting_grounds(reckoning, year))
+    breaches = findings(year, known_duties=())
+    faults = (*breaches, *impossible_streams(year), *conflicting_grounds(reckoning, year))
     return tuple(
-        _finding_view(finding, cluster) for finding in (*faults, *decided_below(reckoning, year))
+        _finding_view(finding, cluster)
+        for finding in (*faults, *complaints_decided_too_low(reckoning, year))
     )
 
 
@@ -406,34 +426,30 @@ def _without_duplicates(
     A finding about a unit that changed cluster stays with the cluster that the unit was in on
     that day. A merged finding about no unit names no cluster.
     """
-    year = reckoning.state(Season, season)
+    season_state = reckoning.state(Season, season)
 
-    def was_there(finding: DutyFinding) -> bool:
-        return finding.unit in reckoning.state(Cluster, finding.cluster or "").roster(
-            year.within(finding.arose_on)
-        )
+    def unit_was_member(finding: DutyFinding) -> bool:
+        cluster = reckoning.state(Cluster, finding.cluster or "")
+        return finding.unit in cluster.roster(season_state.clamp_date(finding.arose_on))
 
     by_key: dict[tuple[object, ...], DutyFinding] = {}
     for finding in views:
-        # Findings that cite no event stay per cluster, except on the reprimand batch they share.
-        own_cluster = (
-            None
-            if finding.positions or finding.finding == "MISSING_REPRIMANDS"
-            else finding.cluster
-        )
-        key = (
-            finding.finding,
-            finding.unit,
-            finding.positions,
-            finding.says,
-            finding.arose_on,
-            own_cluster,
-        )
-        if key in by_key and finding.unit is None:
+        key = _duplicate_key(finding)
+        if key not in by_key:
+            by_key[key] = finding
+        elif finding.unit is None:
             by_key[key] = replace(by_key[key], cluster=None)
-        elif key not in by_key or (was_there(finding) and not was_there(by_key[key])):
+        elif unit_was_member(finding) and not unit_was_member(by_key[key]):
             by_key[key] = finding
     return [*by_key.values()]
+
+
+def _duplicate_key(view: DutyFinding) -> tuple[object, ...]:
+    """Return a key that is equal for the same finding, whichever cluster reports it."""
+    # Findings that cite no event stay per cluster, except on the reprimand batch they share.
+    is_shared = view.positions or view.finding == "MISSING_REPRIMANDS"
+    cluster = None if is_shared else view.cluster
+    return view.finding, view.unit, view.positions, view.says, view.arose_on, cluster
 
 
 def _order(finding: DutyFinding) -> tuple[date, str, str, str, tuple[int, ...]]:
@@ -473,21 +489,18 @@ def cluster_duties(reckoning: Reckoning, season: str, cluster: str, on: date) ->
 @reckoned
 def duty_views(reckoning: Reckoning, season: str, cluster: str, on: date) -> tuple[DutyTold, ...]:
     """Return the duties of a cluster's year as of a day, in their display form."""
-    rules = reckoning.regulations.of(reckoning.state(Season, season), on)
+    rules = reckoning.regulations.for_season(reckoning.state(Season, season), on)
     return tuple(_duty_view(duty, rules) for duty in cluster_duties(reckoning, season, cluster, on))
 
 
 def duties_by_cluster(
     ledger: Ledger, season: str, cut: Cut, on: date
 ) -> Iterator[tuple[str, str, tuple[DutyTold, ...]]]:
-    """Yield each cluster of the season with the regulation and the duties in force on a day."""
+    """Yield each cluster's code, its regulation's id and its duties as of a day."""
     reckoning = ledger.reckoning(cut)
     for year in dossiers_in(ledger, reckoning, season, on):
-        yield (
-            year.cluster.code(1),
-            year.rules.id,
-            duty_views(reckoning, season, year.cluster.code(1), on),
-        )
+        cluster = year.cluster.code(1)
+        yield cluster, year.rules.id, duty_views(reckoning, season, cluster, on)
 
 
 def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[str, ...]:
@@ -495,6 +508,7 @@ def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[s
 
     Those of a unit are in the order in which it last joined them.
     """
+    # s is the season, c a cluster of its council, and m a membership that overlaps the season.
     return tuple(
         ledger.column(
             "select c.cluster from reading.season s"
@@ -508,7 +522,7 @@ def clusters_of(ledger: Ledger, season: str, unit: str | None = None) -> tuple[s
     )
 
 
-def _answer(  # noqa: PLR0913 — the parts of the answer
+def _findings_answer(  # noqa: PLR0913 — the parts of the answer
     ledger: Ledger,
     moment: AsOf,
     reckoning: Reckoning,
@@ -520,7 +534,8 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
     cluster: str | None = None,
     unit: str | None = None,
 ) -> Findings:
-    rules, valid_on = ledger.regulations.of(season, on), reckoning.valid_on
+    rules = ledger.regulations.for_season(season, on)
+    valid_on = reckoning.valid_on
     clusters = (year.cluster.code(1) for year in years)
     earlier = {
         code: _duties_before_ledger(reckoning, season.code(1), code, on) for code in clusters
@@ -529,7 +544,7 @@ def _answer(  # noqa: PLR0913 — the parts of the answer
         as_of=cut_view(moment), valid_on=valid_on, season=season.code(1),
         cluster=cluster, unit=unit,
         on=on, regulation=rules.id, findings=views,
-        unrecorded_duties=unrecorded_duties(earlier, unit),
+        unrecorded_duties=count_unrecorded_duties(earlier, unit),
         regulation_status=ledger.regulations.status(
             rules, season, on, Cut(moment.position, valid_on)
         ),
@@ -558,11 +573,12 @@ def _owed_by(role: Role, code: str | None, name: str) -> OwedTold:
 
 @lru_cache(maxsize=4_096)
 def _state_name(template: str, days: int) -> str:
-    return phrase(template, days=days_in_english(days))
+    return phrase(template, days=bilingual_days(days))
 
 
 def _duty_view(duty: Duty, rules: Regulation) -> DutyTold:
-    due, state_template = duty.due, DAY_NOT_KNOWN if duty.day_assumed else VIET_STATE[duty.state]
+    due = duty.due
+    state_template = DAY_NOT_KNOWN if duty.day_assumed else VIET_STATE[duty.state]
     return DutyTold(
         duty=duty.key, name=duty.name, clause=duty.clause,
         owed_by=_owed_by(duty.owed.role, duty.owed.code, duty.owed.role.called(rules.names)),

@@ -13,7 +13,7 @@ from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.aggregates.scorecard import CardStage, Layer, Scorecard, ScoresAgreed
-from ledger.aggregates.scorecard.stages import before_agreement
+from ledger.aggregates.scorecard.stages import stages_ready_for_agreement
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import standing
 from ledger.kernel.values import Points
@@ -21,11 +21,16 @@ from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, cut_view, no_cluster
 from ledger.questions.awarding.eligibility import Eligibility, eligibilities
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.organising.clauses import rules_at_hand
+from ledger.questions.organising.clauses import rules_for_wording
 from ledger.questions.working_year.calendar import duties_of_cluster
 from ledger.rulebook.leadership import VIET_LEADS
+from ledger.rulebook.meeting_requirements import (
+    AgendaItem,
+    DelegateKind,
+    missing_agenda_items,
+    missing_delegates,
+)
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.sessions import AgendaItem, Part, lacking, missing_agenda_items
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -38,7 +43,7 @@ class MemberThere:
 
     unit: str
     leads: str | None = None
-    sends: tuple[Part, ...] = ()
+    sends: tuple[DelegateKind, ...] = ()
     stage: CardStage
     own: Points | None = None
     total: Points | None = None
@@ -108,9 +113,9 @@ def cluster_meeting(ledger: Ledger, season: str, cluster: str, kind: MeetingKind
         for stream, events in ledger.journal.below(Meeting.stream_prefix(season), until=cut).items()
     }
     own_meetings = {
-        stream: pair
-        for stream, pair in meetings.items()
-        if (pair[0].kind, pair[0].cluster) == (kind, cluster)
+        stream: (meeting, events)
+        for stream, (meeting, events) in meetings.items()
+        if (meeting.kind, meeting.cluster) == (kind, cluster)
     }
     next_meeting = next(
         (meeting for meeting, _ in reversed(own_meetings.values()) if meeting.held_on is None), None
@@ -161,7 +166,7 @@ def _members(
         else {}
     )
     head = cluster.holder("HEAD", on, season)
-    rules = rules_at_hand(ledger, season)
+    rules = rules_for_wording(ledger, season)
     leads = {cluster.holder(role, on, season): says for role, says in VIET_LEADS.items()}
     members = []
     for unit, stream in streams.items():
@@ -175,12 +180,12 @@ def _members(
             MemberThere(
                 unit=unit,
                 leads=leads.get(unit),
-                sends=lacking(kind.value, unit, (), head=head, host=None, rules=rules),
+                sends=missing_delegates(kind.value, unit, (), head=head, host=None, rules=rules),
                 stage=card.stage,
-                is_ready=card.stage in before_agreement(rules),
-                own=card.sum(Layer.SELF)[0],
+                is_ready=card.stage in stages_ready_for_agreement(rules),
+                own=card.total_and_missing(Layer.SELF)[0],  # the total that the unit gave itself
                 total=card.total,
-                lacking=card.sum(Layer.COUNCIL)[1],
+                lacking=card.total_and_missing(Layer.COUNCIL)[1],
                 award=_best_award(eligibility, rules) if eligibility else None,
                 by_place=eligibility.place.awards if eligibility and eligibility.place else (),
                 nominated=_nominated_level(Award.folded(award_stream, histories[award_stream])),
@@ -193,6 +198,7 @@ def _members(
 
 def _best_award(eligibility: Eligibility, rules: Regulation) -> str | None:
     """Return the highest award for which a unit may be proposed, if there is one."""
+    # The sort is stable: awards keep their order of rank, and titles held beside an award go last.
     ladder = sorted(rules.rank, key=lambda level: level in rules.titles)
     open_levels = (
         eligibility.place.awards

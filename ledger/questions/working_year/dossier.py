@@ -22,7 +22,7 @@ from ledger.aggregates.council import Council
 from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.guidance import Guidance
-from ledger.aggregates.issued_regulation import REGULATIONS
+from ledger.aggregates.issued_regulation import REGULATION_STREAM_PREFIX
 from ledger.aggregates.meeting import (
     CouncilConcurrenceGiven,
     Meeting,
@@ -48,23 +48,28 @@ from ledger.kernel.events import AnyRecorded, Event, Recorded, standing, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import VIETNAM
-from ledger.projections.cluster_result import ClusterResult, result_of
-from ledger.projections.rosters import MemberPlace, bearing_on, moved_on, places
-from ledger.projections.versions import mistaken
+from ledger.projections.cluster_result import ClusterResult, result_from_histories
+from ledger.projections.rosters import (
+    MemberPlace,
+    season_members,
+    streams_relevant_to,
+    transferred_from,
+)
+from ledger.projections.versions import mistaken_positions
 from ledger.questions.answer import no_cluster
 from ledger.questions.organising.council_size import CountFault, count_faults
 from ledger.rulebook.deadlines import Due, due_in_season
 from ledger.rulebook.regulation import SHIPPED, Deadline, Duty, Regulation, regulation
 
 _WITHOUT_CARD = (CardStage.MISSING, CardStage.CLOSED)
-_OF_UNITS = ("scorecard", "conduct", "matter", "grade")
-_OF_SEASON = ("meeting", "dispute", "party-rating")
-_OF_DAYS = (
+_UNIT_STREAM_KINDS = ("scorecard", "conduct", "matter", "grade")
+_SEASON_STREAM_KINDS = ("meeting", "dispute", "party-rating")
+_DUE_DATE_PREFIXES = (
     Season.stream_prefix(),
     Cluster.stream_prefix(),
     Council.stream_prefix(),
     Meeting.stream_prefix(),
-    REGULATIONS,
+    REGULATION_STREAM_PREFIX,
 )
 
 
@@ -84,7 +89,7 @@ class DossierSources(Protocol):
         ...
 
 
-class Upto(NamedTuple):
+class JournalUpToCut(NamedTuple):
     """The journal up to a cut."""
 
     journal: Journal
@@ -105,38 +110,38 @@ class Sitting:
 
     stream: str
     kind: MeetingKind
-    proposed: tuple[Recorded[MeetingProposed], ...]
-    agreed: tuple[Recorded[CouncilConcurrenceGiven], ...]
-    held: Recorded[MeetingHeld] | None
+    proposals: tuple[Recorded[MeetingProposed], ...]
+    concurrences: tuple[Recorded[CouncilConcurrenceGiven], ...]
+    held_event: Recorded[MeetingHeld] | None
 
     @property
-    def valid(self) -> Recorded[MeetingHeld] | None:
-        """Return how the meeting was held, if it had a quorum (A.I.3); else None."""
-        return self.held if self.held and self.held.facts.quorate else None
+    def quorate_event(self) -> Recorded[MeetingHeld] | None:
+        """Return the meeting's `MeetingHeld` event if it had a quorum (A.I.3); else None."""
+        return self.held_event if self.held_event and self.held_event.facts.quorate else None
 
     @property
     def day(self) -> date | None:
         """Return the day on which the meeting was held, or else the latest planned day."""
-        if self.held:
-            return self.held.facts.held_on
-        word = self.word
-        return word.facts.on_day if word else None
+        if self.held_event:
+            return self.held_event.facts.held_on
+        announcement = self.date_event
+        return announcement.facts.on_day if announcement else None
 
     @property
-    def word(self) -> AnyRecorded | None:
+    def date_event(self) -> AnyRecorded | None:
         """Return the event that gives the day of the meeting."""
-        if self.held:
-            return self.held
-        words: list[AnyRecorded] = [*self.proposed, *self.agreed]
-        return max(words, key=lambda r: r.position, default=None)
+        if self.held_event:
+            return self.held_event
+        announcements: list[AnyRecorded] = [*self.proposals, *self.concurrences]
+        return max(announcements, key=lambda r: r.position, default=None)
 
 
 @dataclass(frozen=True)
 class Dossier:
-    """The counting events of a cluster's year by stream, and who its members were.
+    """The valid events of a cluster's year by stream, and who its members were.
 
-    `seasons` are all those of the council, by code; `elsewhere` the events of the other clusters,
-    known only where this one ended within the season.
+    `seasons` are all those of the council, by code. `other_clusters_events` are loaded only if this
+    cluster was dissolved within the season.
     """
 
     season: Season
@@ -145,12 +150,12 @@ class Dossier:
     members: tuple[MemberPlace, ...]
     on: date
     streams: Mapping[str, Sequence[AnyRecorded]]
-    elsewhere: Sequence[AnyRecorded] = ()
+    other_clusters_events: Sequence[AnyRecorded] = ()
     void: frozenset[int] = frozenset()
     """The positions of events that were voided as wrong, not merely replaced by a replayed copy."""
     by_class: ByClass = field(default_factory=dict)
-    """A cache for `of`: the events of each stream, by their class."""
-    by_id: Callable[[str], Regulation] = regulation
+    """A cache for `events_of`: the events of each stream, by their class."""
+    regulation_by_id: Callable[[str], Regulation] = regulation
     """Finds the regulations that the season adopted."""
     successors: Mapping[str, Regulation] = field(default_factory=dict)
     """What replaces issued regulations, by their ids."""
@@ -174,7 +179,7 @@ class Dossier:
         return _day(self.season.ends_on)
 
     @property
-    def knows_from(self) -> date:
+    def complete_from(self) -> date:
         """Return the day from which a missing record means that something was not done."""
         return self.kept_from or self.opened_on
 
@@ -187,14 +192,16 @@ class Dossier:
     def rules(self) -> Regulation:
         """Return the season's regulation on the day."""
         adoption = self.season.regulation(self.on)
-        return self.by_id(adoption.regulation) if adoption else regulation()
+        return self.regulation_by_id(adoption.regulation) if adoption else regulation()
 
     @cached_property
     def result(self) -> ClusterResult:
         """Return the members' ranking and awards, as the regulation gives them."""
-        return result_of(self.code, self.cluster.code(1), self.members, self.rules, self.streams)
+        return result_from_histories(
+            self.code, self.cluster.code(1), self.members, self.rules, self.streams
+        )
 
-    def asked(self, *topics: str) -> str | None:
+    def clause_requiring(self, *topics: str) -> str | None:
         """Return the clause that requires the first required one of `topics`, or None."""
         for topic in topics:
             if self.rules.asks_for(topic):
@@ -209,28 +216,28 @@ class Dossier:
     def notice_clause(self) -> str | None:
         """Return the clause by which reviewed scores are made known; None: they need not be."""
         lead = self.rules.lead("NOTICE")
-        clause = lead.clause if lead else self.asked("score.notice")
+        clause = lead.clause if lead else self.clause_requiring("score.notice")
         return clause if self.rules.scoring.review else None
 
     @property
     def agreement_clause(self) -> str | None:
         """Return the clause by which the cluster meets to agree scores; None: it need not."""
         lead = self.rules.lead("PREPARATORY")
-        clause = lead.clause if lead else self.asked("score.agree")
+        clause = lead.clause if lead else self.clause_requiring("score.agree")
         return clause if self.rules.scoring.agreed else None
 
     @property
     def self_score_clause(self) -> str | None:
         """Return the clause by which units score themselves; None: they need not."""
         deadline = self.deadline("SELF_SCORE")
-        clause = deadline.clause if deadline else self.asked("score.self")
+        clause = deadline.clause if deadline else self.clause_requiring("score.self")
         return clause if self.rules.scoring.self else None
 
     def due(self, duty: Duty) -> Due | None:
         """Return the due date in the season; None if the season has no such day."""
         return _due(duty, self.starts_on, self.ends_on, self.season.kind == "SCHOOL", self.rules)
 
-    def of[E: Event](
+    def events_of[E: Event](
         self, kind: type[E] | tuple[type[E], ...], *streams: str
     ) -> Iterator[Recorded[E]]:
         """Yield the events whose payload has the class `kind`.
@@ -268,11 +275,14 @@ class Dossier:
         return {}
 
     @cached_property
-    def without_card(self) -> frozenset[str]:
+    def units_without_card(self) -> frozenset[str]:
         """Return the units that left, or are recorded as having sent no self-score."""
-        streams = {r.stream for r in self.of((SelfScoreMissing, ScorecardClosed), "scorecard")}
+        streams = {
+            event.stream
+            for event in self.events_of((SelfScoreMissing, ScorecardClosed), "scorecard")
+        }
         cards = (Scorecard.folded(stream, self.streams[stream]) for stream in streams)
-        return frozenset(c.code(2) for c in cards if c.stage in _WITHOUT_CARD)
+        return frozenset(card.unit for card in cards if card.stage in _WITHOUT_CARD)
 
     @cached_property
     def sittings(self) -> tuple[Sitting, ...]:
@@ -294,16 +304,8 @@ class Dossier:
         A meeting without a quorum (A.I.3) is passed over if another had one, or was planned since.
         """
         of_kind = [sitting for sitting in self.sittings if sitting.kind is kind]
-        if quorate := [sitting for sitting in of_kind if sitting.valid]:
-            of_kind = quorate
-        elif inquorate_orders := [sitting.held.order for sitting in of_kind if sitting.held]:
-            coming = [sitting for sitting in of_kind if not sitting.held and sitting.word]
-            of_kind = [
-                sitting
-                for sitting in coming
-                if sitting.word and sitting.word.order > max(inquorate_orders)
-            ] or of_kind
-        return _leading(of_kind)
+        quorate = [sitting for sitting in of_kind if sitting.quorate_event]
+        return _main_sitting(quorate or _planned_since_last_held(of_kind) or of_kind)
 
     @cached_property
     def conference(self) -> Sitting | None:
@@ -314,16 +316,20 @@ class Dossier:
     def agreed_at_conference(self) -> tuple[Recorded[ScoresAgreed], ...]:
         """Return the agreements of cards that the cluster made at a year-end conference."""
         streams = {s.stream for s in self.sittings if s.kind is MeetingKind.YEAREND}
-        return tuple(r for r in self.of(ScoresAgreed, "scorecard") if r.facts.meeting in streams)
+        return tuple(
+            agreement
+            for agreement in self.events_of(ScoresAgreed, "scorecard")
+            if agreement.facts.meeting in streams
+        )
 
     @property
     def skipped_preparatory(self) -> bool:
         """Return whether the conference agreed scores in place of a preparatory meeting."""
         met = self.sitting(MeetingKind.PREPARATORY)
-        return bool(self.agreed_at_conference) and not (met and met.valid)
+        return bool(self.agreed_at_conference) and not (met and met.quorate_event)
 
     @property
-    def unnamed_until(self) -> date | None:
+    def undated_conference_due(self) -> date | None:
         """Return the last lawful day of the year-end conference while nobody has named its day.
 
         None: its day is named, or the season has no such conference.
@@ -331,7 +337,7 @@ class Dossier:
         due = None if self.conference else self.due("YEAREND")
         return due.last if due else None
 
-    def day_of(self, duty: Duty, sitting: Sitting | None) -> date | None:
+    def conference_day(self, duty: Duty, sitting: Sitting | None) -> date | None:
         """Return the day of a conference from which other due days are counted.
 
         It is the day it was held on; before that the planned one, but no later than the conference
@@ -339,14 +345,15 @@ class Dossier:
         A.II.3.3.a).
         """
         sitting_day = sitting.day if sitting else None
-        if sitting and sitting.held:
+        if sitting and sitting.held_event:
             return sitting_day
         due = self.due(duty)
-        return min((day for day in (sitting_day, due.last if due else None) if day), default=None)
+        due_day = due.last if due else None
+        return min(filter(None, (sitting_day, due_day)), default=None)
 
     def _histories_of(self, streams: Sequence[str]) -> Iterator[tuple[str, Sequence[AnyRecorded]]]:
         for name in streams or self._by_kind:
-            if "/" in name:
+            if "/" in name:  # a stream id, as opposed to a kind of stream
                 yield name, self.streams.get(name, ())
             else:
                 yield from self._by_kind.get(name, ())
@@ -393,75 +400,108 @@ def dossier(
     Without `regulations`, an issued regulation is read from the same sources.
     Unknown: there is no such season or cluster at the point in time.
     """
-    own_streams = [Season.stream_id(season), Cluster.stream_id(cluster)]
-    season_streams = sources.streams(Season.stream_prefix())
-    histories = sources.histories(list(dict.fromkeys((*own_streams, *season_streams))))
-    season_events, cluster_events = (histories[stream] for stream in own_streams)
+    season_stream = Season.stream_id(season)
+    cluster_stream = Cluster.stream_id(cluster)
+    all_season_streams = sources.streams(Season.stream_prefix())
+    first_read = sources.histories(
+        list(dict.fromkeys((season_stream, cluster_stream, *all_season_streams)))
+    )
+    season_events, cluster_events = first_read[season_stream], first_read[cluster_stream]
     if not season_events:
-        raise Unknown(f"không có năm thi đua {season}")
+        raise Unknown(f"không có năm thi đua {season}")  # "there is no such season"
     if not cluster_events:
         raise no_cluster(cluster)
-    year = Season.folded(own_streams[0], season_events)
-    state = Cluster.folded(own_streams[1], cluster_events)
-    members = places(state, year)
+    season_state = Season.folded(season_stream, season_events)
+    cluster_state = Cluster.folded(cluster_stream, cluster_events)
+    members = season_members(cluster_state, season_state)
     all_seasons = [
         Season.folded(stream, history)
-        for stream, history in histories.items()
-        if stream in season_streams
+        for stream, history in first_read.items()
+        if stream in all_season_streams
     ]
-    seasons = _of_council(year, all_seasons)
-    has_issued_rules = any(adoption.regulation not in SHIPPED for adoption in year.regulations)
-    moved_units = (
-        _moved_on(sources, year, cluster) if any(m.left_on for m in members) else frozenset()
-    )
-    streams = [
-        *own_streams,
-        ClusterYear.stream_id(season, cluster),
-        Guidance.stream_id(season),
-        *(Unit.stream_id(m.unit) for m in members),
-        *(f"{kind}/{season}/{m.unit}" for m in members for kind in _OF_UNITS),
-        *(Award.stream_id(season, m.unit) for m in members if m.unit not in moved_units),
-        *sources.streams(CriteriaSet.stream_prefix(season, cluster)),
-        *(stream for kind in _OF_SEASON for stream in sources.streams(f"{kind}/{season}/")),
-        *_batches(sources.streams(ReprimandBatch.stream_prefix()), year, seasons),
-    ]
-    has_ended = state.to_day is not None and state.to_day < _day(year.ends_on)
-    others = (
-        [stream for stream in sources.streams(Cluster.stream_prefix()) if stream != own_streams[1]]
-        if has_ended
-        else []
-    )
-    council = Council.stream_id(year.council)
-    by_stream = dict(sources.histories([*streams, *others, council]))
+    seasons = _of_council(season_state, all_seasons)
+
+    related_streams = _related_streams(sources, season_state, cluster, members, seasons)
+    other_clusters = _other_clusters_if_dissolved(sources, season_state, cluster_state)
+    council_stream = Council.stream_id(season_state.council)
+    streams = [season_stream, cluster_stream, *related_streams, *other_clusters, council_stream]
+    by_stream = dict(sources.histories(streams))
     if missing_meetings := _unread_meetings(by_stream, season):
         by_stream |= sources.histories(missing_meetings)
-    council_events = by_stream.pop(council, ())
-    elsewhere = [event for stream in others for event in standing(by_stream[stream])]
+    council_events = by_stream.pop(council_stream, ())
+    valid_elsewhere = [event for stream in other_clusters for event in standing(by_stream[stream])]
     regulations = regulations or regulations_in(sources)
-    texts = sources.histories(sources.streams(REGULATIONS)) if has_issued_rules else {}
-    void = {stream: mistaken(history) for stream, history in by_stream.items()}
+    issued_regulations = _issued_regulation_histories(sources, season_state)
+    mistaken = [mistaken_positions(history) for history in by_stream.values()]
+    opened_on = date.min
+    if council_events:
+        opened_on = council_events[0].recorded_at.astimezone(VIETNAM).date()
     return Dossier(
-        season=year,
+        season=season_state,
         seasons=seasons,
-        cluster=state,
+        cluster=cluster_state,
         members=tuple(members),
         on=on,
         streams={
             stream: standing(history)
             for stream, history in by_stream.items()
-            if history and stream not in others
+            if history and stream not in other_clusters
         },
-        elsewhere=elsewhere,
-        void=frozenset().union(*void.values()),
+        other_clusters_events=valid_elsewhere,
+        void=frozenset().union(*mistaken),
         with_errors={stream: history for stream, history in by_stream.items() if voided(history)},
         by_class={} if by_class is None else by_class,
-        by_id=regulations.by_id,
-        successors=regulations.successors(texts, year.council),
-        kept_from=Council.folded(council, council_events).kept_from,
-        opened_on=council_events[0].recorded_at.astimezone(VIETNAM).date()
-        if council_events
-        else date.min,
+        regulation_by_id=regulations.by_id,
+        successors=regulations.successors(issued_regulations, season_state.council),
+        kept_from=Council.folded(council_stream, council_events).kept_from,
+        opened_on=opened_on,
     )
+
+
+def _other_clusters_if_dissolved(
+    sources: DossierSources, season: Season, cluster: Cluster
+) -> list[str]:
+    """Return the other clusters' streams, which show where a dissolved cluster's units went."""
+    if cluster.to_day is None or cluster.to_day >= _day(season.ends_on):
+        return []
+    all_clusters = sources.streams(Cluster.stream_prefix())
+    return [stream for stream in all_clusters if stream != cluster.stream]
+
+
+def _issued_regulation_histories(
+    sources: DossierSources, season: Season
+) -> Mapping[str, Sequence[AnyRecorded]]:
+    """Read the regulations that offices issued, unless the season adopted only built-in ones."""
+    if all(adoption.regulation in SHIPPED for adoption in season.regulations):
+        return {}
+    return sources.histories(sources.streams(REGULATION_STREAM_PREFIX))
+
+
+def _related_streams(
+    sources: DossierSources,
+    year: Season,
+    cluster: str,
+    members: Sequence[MemberPlace],
+    seasons: Mapping[str, Season],
+) -> list[str]:
+    """Return the streams of a cluster's year and members, besides the season's and its own."""
+    season = year.code(1)
+    has_leavers = any(member.left_on for member in members)
+    moved_units = _moved_on(sources, year, cluster) if has_leavers else frozenset()
+    return [
+        ClusterYear.stream_id(season, cluster),
+        Guidance.stream_id(season),
+        *(Unit.stream_id(m.unit) for m in members),
+        *(f"{kind}/{season}/{m.unit}" for m in members for kind in _UNIT_STREAM_KINDS),
+        *(Award.stream_id(season, m.unit) for m in members if m.unit not in moved_units),
+        *sources.streams(CriteriaSet.stream_prefix(season, cluster)),
+        *(
+            stream
+            for kind in _SEASON_STREAM_KINDS
+            for stream in sources.streams(f"{kind}/{season}/")
+        ),
+        *_batches(sources.streams(ReprimandBatch.stream_prefix()), year, seasons),
+    ]
 
 
 def _unread_meetings(histories: Mapping[str, Sequence[AnyRecorded]], season: str) -> list[str]:
@@ -482,7 +522,7 @@ def cluster_dossier(reckoning: Reckoning, season: str, cluster: str, on: date) -
     Raises `Unknown` as `dossier` does.
     """
     year = dossier(
-        _Narrowed(reckoning, cluster), season, cluster, on, regulations=reckoning.regulations
+        _ClusterSources(reckoning, cluster), season, cluster, on, regulations=reckoning.regulations
     )
     return replace(year, count_faults=count_faults(reckoning, season))
 
@@ -490,27 +530,27 @@ def cluster_dossier(reckoning: Reckoning, season: str, cluster: str, on: date) -
 @reckoned
 def meeting_days(reckoning: Reckoning, season: str, cluster: str, on: date) -> Dossier:
     """Return a cheaper, partial dossier that is valid only for meetings and due dates."""
-    sources = _Narrowed(reckoning, cluster, _OF_DAYS)
+    sources = _ClusterSources(reckoning, cluster, _DUE_DATE_PREFIXES)
     return dossier(sources, season, cluster, on, regulations=reckoning.regulations)
 
 
-class _Narrowed(NamedTuple):
-    """A dossier source limited to one cluster's streams that have a prefix in `only`."""
+class _ClusterSources(NamedTuple):
+    """A dossier source limited to one cluster's streams that have a prefix in `prefixes`."""
 
-    read: Reckoning
+    reckoning: Reckoning
     cluster: str
-    only: tuple[str, ...] = ("",)
+    prefixes: tuple[str, ...] = ("",)  # every stream has the empty prefix
 
     def streams(self, prefix: str) -> Sequence[str]:
-        if not prefix.startswith(self.only):
+        if not prefix.startswith(self.prefixes):
             return ()
-        if prefix.startswith(_OF_SEASON):
-            return bearing_on(self.read, self.cluster, prefix)
-        return self.read.streams(prefix)
+        if prefix.startswith(_SEASON_STREAM_KINDS):
+            return streams_relevant_to(self.reckoning, self.cluster, prefix)
+        return self.reckoning.streams(prefix)
 
     def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
-        own_streams = [stream for stream in streams if stream.startswith(self.only)]
-        return dict.fromkeys(streams, ()) | self.read.histories(own_streams)
+        own_streams = [stream for stream in streams if stream.startswith(self.prefixes)]
+        return dict.fromkeys(streams, ()) | self.reckoning.histories(own_streams)
 
 
 def regulations_in(sources: DossierSources) -> Regulations:
@@ -518,19 +558,28 @@ def regulations_in(sources: DossierSources) -> Regulations:
     return Regulations(cast("Journal", sources))  # finding by id needs only `histories`
 
 
-def _leading(of_kind: Sequence[Sitting]) -> Sitting | None:
+def _planned_since_last_held(sittings: Sequence[Sitting]) -> list[Sitting]:
+    """Return the pending meetings announced after the last one that was held; none if none was."""
+    held_orders = [sitting.held_event.order for sitting in sittings if sitting.held_event]
+    if not held_orders:
+        return []
+    pending = (sitting for sitting in sittings if not sitting.held_event)
+    return [s for s in pending if s.date_event and s.date_event.order > max(held_orders)]
+
+
+def _main_sitting(of_kind: Sequence[Sitting]) -> Sitting | None:
     """Return the first of these meetings that was held, or else the one mentioned last."""
-    if held_sittings := [s for s in of_kind if s.held]:
+    if held_sittings := [s for s in of_kind if s.held_event]:
         return min(held_sittings, key=lambda s: (s.day or date.max, s.stream))
-    return max(of_kind, key=lambda s: s.word.stands_at if s.word else 0, default=None)
+    return max(of_kind, key=lambda s: s.date_event.stands_at if s.date_event else 0, default=None)
 
 
 def _moved_on(sources: DossierSources, year: Season, cluster: str) -> frozenset[str]:
     """Return the units that left `cluster` for another cluster during the season."""
     histories = sources.histories(sources.streams(Cluster.stream_prefix()))
     clusters = (Cluster.folded(stream, history) for stream, history in histories.items())
-    members = {c.code(1): places(c, year) for c in clusters if c.council == year.council}
-    return moved_on(members, cluster)
+    members = {c.code(1): season_members(c, year) for c in clusters if c.council == year.council}
+    return transferred_from(members, cluster)
 
 
 def _of_council(year: Season, seasons: Iterable[Season]) -> dict[str, Season]:

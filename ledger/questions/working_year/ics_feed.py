@@ -32,8 +32,8 @@ _ORGANIZER = "mailto:so-cai@thidua.invalid"
 _OPEN = frozenset({"NOT_YET_DUE", "MISSING"})
 
 
-def ledger_mark(ledger: Ledger) -> str:
-    """Return an identifier of a ledger: a hash of when and where it began."""
+def ledger_fingerprint(ledger: Ledger) -> str:
+    """Return a ledger's identifier: a hash of its first event's stream and time."""
     first = ledger.journal.at(1)
     return sha256(f"{first.stream} {first.recorded_at.isoformat()}".encode()).hexdigest()[:16]
 
@@ -41,9 +41,9 @@ def ledger_mark(ledger: Ledger) -> str:
 def ics(answer: Calendar, ledger: str = "", rules: Regulation | None = None) -> bytes:
     """Return the calendar as a text/calendar body, in UTF-8.
 
-    `ledger` is the mark of the ledger that it is of. It stands in every UID, which is unique in the
-    world (RFC 5545, 3.8.4.7): somebody may subscribe to the calendars of two ledgers. `rules` is
-    the calendar's regulation: clauses of an issued one are given as people cite them.
+    `ledger` is the `ledger_fingerprint`. It makes every UID globally unique (RFC 5545, 3.8.4.7),
+    since somebody may subscribe to the calendars of two ledgers. `rules` is the regulation; unless
+    it is shipped with the program, its clauses are shown as people cite them rather than by id.
     """
     feed = icalendar.Calendar()
     feed.add("prodid", "-//So cai thi dua//Lich nghia vu//VI")
@@ -61,7 +61,7 @@ def ics(answer: Calendar, ledger: str = "", rules: Regulation | None = None) -> 
     feed.add("x-published-ttl", icalendar.vDuration(REFRESH))  # bare, it would be "6:00:00"
     for due, duties in _group_by_due_date(answer.duties):
         if rules and not rules.is_shipped:
-            duties[0] = replace(duties[0], clause=rules.cited(duties[0].clause))
+            duties[0] = replace(duties[0], clause=rules.citation(duties[0].clause))
         feed.add_component(_event(answer, due, duties, f"{ledger}.thidua".lstrip(".")))
     return bytes(feed.to_ical())
 
@@ -76,7 +76,7 @@ def _group_by_due_date(duties: Sequence[DutyTold]) -> Iterator[tuple[date, list[
 
 
 def _kind(duty: DutyTold) -> str:
-    """Return the duty without its unit."""
+    """Return a duty's key without its unit, so that the units share one calendar event."""
     return duty.duty.removesuffix(f"/{duty.unit}") if duty.unit else duty.duty
 
 
@@ -89,15 +89,15 @@ def _event(answer: Calendar, due: date, duties: list[DutyTold], domain: str) -> 
     event.add("last-modified", last_modified(answer))
     event.add("dtstart", first.opens or due)
     event.add("dtend", due + timedelta(days=1))
-    event.add("summary", _line(f"{_mark(duties)} {first.name}"))
-    event.add("description", "\n".join(map(_line, _says(answer, duties))))
+    event.add("summary", _line(f"{_status_tag(duties)} {first.name}"))
+    event.add("description", "\n".join(map(_line, _description_lines(answer, duties))))
     event.add("categories", [first.clause])
     event.add("transp", "TRANSPARENT")
     event.add("sequence", answer.as_of.position)
     return event
 
 
-def _mark(duties: list[DutyTold]) -> str:
+def _status_tag(duties: list[DutyTold]) -> str:
     if any(d.state == "MISSING" for d in duties):
         return "[QUÁ HẠN]"
     if any(d.state in _OPEN for d in duties):
@@ -105,7 +105,7 @@ def _mark(duties: list[DutyTold]) -> str:
     return next((f"[{d.state_name}]" for d in duties if d.state == "BEFORE_LEDGER"), "[xong]")
 
 
-def _says(answer: Calendar, duties: list[DutyTold]) -> Iterator[str]:
+def _description_lines(answer: Calendar, duties: list[DutyTold]) -> Iterator[str]:
     first = duties[0]
     debtors = dict.fromkeys(
         f"{duty.owed_by.role_name} {duty.owed_by.code or ''}".strip() for duty in duties
@@ -129,7 +129,7 @@ def _line(text: str) -> str:
 
 
 def last_modified(answer: Calendar) -> datetime:
-    """Return when the calendar last became what it is: with an event, or as the day began.
+    """Return when the calendar last changed: at the last event, or at the start of the day.
 
     A duty becomes overdue with the day, without an event.
     """
@@ -138,5 +138,5 @@ def last_modified(answer: Calendar) -> datetime:
 
 
 def subscriber(ledger: Ledger, season: str, cluster: str, secret: str) -> str | None:
-    """Return the person whose address of a cluster's calendar has this secret, if anybody's has."""
-    return ledger.state(CalendarFeed, season, cluster).taken_by(secret)
+    """Return the person whose feed URL for a cluster's calendar has this secret, or None."""
+    return ledger.state(CalendarFeed, season, cluster).requester_of(secret)

@@ -1,4 +1,4 @@
-"""Query: what the units of a cluster have not done in time, for one letter that names only them."""
+"""Query: the overdue duties of a cluster's units and head, for a letter that names only them."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -12,7 +12,7 @@ from ledger.questions.working_year.calendar import DutyTold, calendar
 
 
 @dataclass(frozen=True, kw_only=True)
-class Overdue:
+class OverdueDuty:
     """A duty that was due; `units` are those that it concerns, if it is owed for each of them."""
 
     code: str
@@ -33,8 +33,8 @@ class ReminderLetter:
     on: date
     name: str
     head: str | None
-    by_unit: tuple[tuple[str, tuple[Overdue, ...]], ...]
-    by_head: tuple[Overdue, ...]
+    by_unit: tuple[tuple[str, tuple[OverdueDuty, ...]], ...]
+    by_head: tuple[OverdueDuty, ...]
     reminded_on: date | None = None
 
     @property
@@ -54,7 +54,7 @@ def reminder_letter(ledger: Ledger, season: str, cluster: str) -> ReminderLetter
     """Return a cluster's overdue duties. Raises Unknown for an unknown season or cluster."""
     answer = calendar(ledger, season, cluster)
     late = [duty for duty in answer.duties if duty.state == "MISSING"]
-    of_units: dict[str, list[Overdue]] = defaultdict(list)
+    of_units: dict[str, list[OverdueDuty]] = defaultdict(list)
     of_head: dict[str, list[DutyTold]] = defaultdict(list)
     for duty in late:
         if duty.owed_by.role == Role.MEMBER and duty.unit:
@@ -79,16 +79,16 @@ def reminder_letter(ledger: Ledger, season: str, cluster: str) -> ReminderLetter
 def days_of_reminders(ledger: Ledger, positions: Iterable[int]) -> Mapping[int, date]:
     """Return the day on which each of these reminders was sent, by position."""
     unique_positions = sorted({*positions})
-    events = ledger.journal.chosen(unique_positions) if unique_positions else ()
+    events = ledger.journal.events_at(unique_positions) if unique_positions else ()
     return {
         event.position: event.facts.sent_on for event in events if isinstance(event.facts, Reminded)
     }
 
 
-def _overdue(duties: list[DutyTold]) -> Overdue:
+def _overdue(duties: list[DutyTold]) -> OverdueDuty:
     first = duties[0]
     units = tuple(duty.unit for duty in duties if duty.unit and duty.unit != duty.owed_by.code)
-    return Overdue(
+    return OverdueDuty(
         code=_code(first),
         name=first.name,
         clause=first.clause,

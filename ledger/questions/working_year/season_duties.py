@@ -1,7 +1,7 @@
 """Query: over all clusters of a season, who was late and by how much, and what is still missing.
 
-Equal duties of several units of a cluster stand in one row. One that every cluster's calendar has,
-such as the monthly list of reprimands, stands there once and names no cluster.
+A duty is a task with a deadline. Equal duties of a cluster's units are merged into one row. A duty
+common to all clusters, such as the monthly list of reprimands, is one row that names no cluster.
 """
 
 from collections import defaultdict
@@ -16,12 +16,12 @@ from ledger.kernel.code_names import name_codes
 from ledger.ledger import Ledger
 from ledger.questions.answer import Answer, Moment, cut_view, season_at
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
-from ledger.questions.owed.terms import OwedTold
+from ledger.questions.owed.debt_types import OwedTold
 from ledger.questions.working_year.calendar import (
     DutyTold,
+    count_unrecorded_duties,
     duties_by_cluster,
     duty_views,
-    unrecorded_duties,
 )
 
 Lateness = Literal["MISSING", "LATE", "COMING"]
@@ -31,7 +31,7 @@ LATENESS: dict[str, str] = {
     "COMING": "sắp đến hạn, chưa làm",
 }
 name_codes(Lateness, LATENESS)
-_OF_STATE: dict[str, Lateness] = {
+_LATENESS_BY_STATE: dict[str, Lateness] = {
     "MISSING": "MISSING", "LATE": "LATE", "AFTER_CUTOFF": "LATE", "NOT_YET_DUE": "COMING",
     "SPECIAL": "LATE",
 }  # fmt: skip
@@ -83,7 +83,7 @@ def season_duties(
     as_of: Moment = None,
     valid_on: date | None = None,
 ) -> SeasonDuties:
-    """Return the duties of all clusters that were done late or are overdue.
+    """Return the duties of all clusters that were done late, or are due and not done.
 
     With `before`, return only those not done and due by that day, even if not yet late, the last
     due first. For a past day, the result is what was missing on that day.
@@ -96,18 +96,18 @@ def season_duties(
     season_at(ledger, season, Cut(cut.position))
     years = list(duties_by_cluster(ledger, season, cut, on))
     by_cluster = {cluster: duties for cluster, _, duties in years}
-    rows = not_in_time(by_cluster, on, before)
+    rows = late_or_missing_duties(by_cluster, on, before)
     open_disputes = disputes(
         ledger, season, state="OPEN", as_of=moment.position, valid_on=cut.valid_on
     )
     return SeasonDuties(
         as_of=cut_view(moment), valid_on=valid_on, season=season, on=on, before=before or on,
         regulation=years[-1][1] if years else "", duties=rows, disputes=open_disputes.disputes,
-        unrecorded_duties=unrecorded_duties(by_cluster),
+        unrecorded_duties=count_unrecorded_duties(by_cluster),
     )  # fmt: skip
 
 
-def not_in_time(
+def late_or_missing_duties(
     by_cluster: Mapping[str, Sequence[DutyTold]], on: date, before: date | None
 ) -> tuple[DutyOfMany, ...]:
     """Return the rows of `season_duties`, given each cluster's duties on a day."""
@@ -118,29 +118,30 @@ def not_in_time(
             lateness = lateness_of(duty)
             if lateness and duty.due and duty.due <= until and not (before and lateness == "LATE"):
                 own_cluster = None if duty.unit is None and duty.owed_by.code is None else cluster
-                key = (duty.due, (duty.name, duty.state_said, duty.owed_by.role, own_cluster))
+                key = (duty.due, (duty.name, duty.state_label, duty.owed_by.role, own_cluster))
                 groups[key].append((cluster, duty))
     rows = [_merge_equal_duties(group, due) for (due, _), group in groups.items()]
     rows.sort(key=lambda r: (r.name, r.cluster or ""))
-    rows.sort(key=lambda r: r.due if before else -r.days, reverse=bool(before))
+    rows.sort(key=lambda row: row.due if before else row.days, reverse=True)
     return tuple(rows)
 
 
 def lateness_of(duty: DutyTold) -> Lateness | None:
     """Return whether a duty is missing, was late or is coming; None if it is none of these."""
-    return _OF_STATE.get(duty.state)
+    return _LATENESS_BY_STATE.get(duty.state)
 
 
 def _merge_equal_duties(group: list[tuple[str, DutyTold]], due: date) -> DutyOfMany:
     """Return equal duties as one."""
     cluster, first = group[0]
     debtors = {duty.owed_by for _, duty in group}
+    owed_by = first.owed_by
+    if len(debtors) > 1:
+        owed_by = OwedTold(role=owed_by.role, role_name=owed_by.role_name)
     return DutyOfMany(
-        lateness=_OF_STATE[first.state], name=first.name, clause=first.clause,
+        lateness=_LATENESS_BY_STATE[first.state], name=first.name, clause=first.clause,
         cluster=cluster if len({c for c, _ in group}) == 1 else None,
-        units=tuple(dict.fromkeys(d.unit for _, d in group if d.unit)),
-        owed_by=first.owed_by if len(debtors) == 1 else
-        OwedTold(role=first.owed_by.role, role_name=first.owed_by.role_name),
+        units=tuple(dict.fromkeys(d.unit for _, d in group if d.unit)), owed_by=owed_by,
         due=due, days=first.days, state_name=first.state_name, before_ledger=first.before_ledger,
         done_by=tuple(sorted({position for _, d in group for position in d.done_by})),
     )  # fmt: skip
@@ -150,6 +151,11 @@ def _merge_equal_duties(group: list[tuple[str, DutyTold]], due: date) -> DutyOfM
 def duties_to_watch(
     reckoning: Reckoning, season: str, clusters: tuple[str, ...], day: date, ends_on: date
 ) -> tuple[Sequence[DutyOfMany], int]:
-    """Return what is late or still due by a season's end, and how many duties are unrecorded."""
+    """Return unmet duties due by `ends_on` or a later `day`, and the pre-ledger count.
+
+    That count is of the duties that were due before the ledger began and have no record.
+    """
     by_cluster = {cluster: duty_views(reckoning, season, cluster, day) for cluster in clusters}
-    return not_in_time(by_cluster, day, max(ends_on, day)), unrecorded_duties(by_cluster)
+    return late_or_missing_duties(by_cluster, day, max(ends_on, day)), count_unrecorded_duties(
+        by_cluster
+    )

@@ -5,7 +5,7 @@ error stay in the list and are marked. A meeting also lists what the regulation 
 nobody recorded, and the events that resulted from it.
 
 A class named `…Told` is a view for a query's result: `MeetingTold` is a meeting as shown to
-the reader. The "standing body" is the council's secretariat. A `Part` is a kind of delegate
+the reader. The "standing body" is the council's secretariat. A `DelegateKind` is a kind of delegate
 that a unit sends to a meeting. "Models" are model practices that units share.
 """
 
@@ -28,7 +28,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
-from ledger.projections.rosters import places
+from ledger.projections.rosters import season_members
 from ledger.projections.versions import FactVersions, as_corrected
 from ledger.questions.answer import (
     Answer,
@@ -43,8 +43,13 @@ from ledger.questions.answer import (
     voiders,
 )
 from ledger.rulebook.deadlines import yearly_day
+from ledger.rulebook.meeting_requirements import (
+    AgendaItem,
+    DelegateKind,
+    missing_agenda_items,
+    observer_clause,
+)
 from ledger.rulebook.regulation import Regulation
-from ledger.rulebook.sessions import AgendaItem, Part, missing_agenda_items, observer_clause
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
@@ -59,11 +64,11 @@ class UnitCameTold:
     """Who of a unit came, as last recorded, and whom the clause asks for besides."""
 
     unit: str
-    came: tuple[Part, ...] = ()
+    came: tuple[DelegateKind, ...] = ()
     # Whether the unit sent the delegates that it had to; None if nobody came or it was not stated.
     right: bool | None = None
     # The kinds of delegate that the regulation requires and that did not come.
-    lacking: tuple[Part, ...] = ()
+    lacking: tuple[DelegateKind, ...] = ()
     position: int
 
 
@@ -165,8 +170,8 @@ def year(
     ]
     due = cluster_year.self_score_due
     season_state = Season.folded(streams[0], of_season)
-    rules = ledger.regulations.of(season_state, valid_on or ledger.today())
-    members = [p.unit for p in places(state, season_state, valid_on)]
+    rules = ledger.regulations.for_season(season_state, valid_on or ledger.today())
+    members = [p.unit for p in season_members(state, season_state, valid_on)]
     outcomes = _outcomes(ledger, season, cluster, members, cut)
     lists = _lists(cluster_year, (*of_year, *reports), {**voiders(of_year), **voiders(of_season)})
     return YearTold(
@@ -225,7 +230,7 @@ def _outcomes(
     by_meeting: dict[str, list[EventTold]] = {}
     for history in ledger.journal.histories(streams, cut, whole=True).values():
         versions = FactVersions(history, ledger.journal)
-        for recorded in versions.listed():
+        for recorded in versions.visible_history():
             facts = recorded.facts.__dict__
             if (meeting := facts.get("meeting")) and not facts.get("after_meeting"):
                 by_meeting.setdefault(meeting, []).append(version_view(recorded, versions))

@@ -8,12 +8,12 @@ ledger, so that it starts quickly.
 
 The first line lists the sheets, or is a word for why there are none. Each further line is a row
 that is not blank: the sheet's number, the row's number and its cells. Dates and times are lists
-with one ISO text. A number that is shown rounded is a list of what is read, stored and shown.
+with one ISO text. A number that is shown rounded is a list: [value to use, stored, shown].
 Text with raised or lowered parts is an object with its `runs`. A fraction that is shown with zeros
 at its end, or with too few decimals, is an object with its `number` and what is `shown`.
 After the rows of a sheet comes row 0, with what is struck out, hidden or merged in it.
 
-The library gives no formats, and returns errors and formulas without a value as empty text. So
+Calamine gives no formats, and returns errors and formulas without a value as empty text. So
 these are read here: of .xlsx and .ods (ECMA-376, ODF), and with xlrd of .xls.
 Merged cells are read only of .xlsx and .xls.
 """
@@ -50,8 +50,8 @@ _Looks = Iterator[tuple[int, int, _Look]]
 
 _STRUCK: _Look = ("struck", "struck")
 """Marks a cell that is struck out; it may have another look too."""
-_ROWS: _Look = ("hidden", "rows")
-_COLUMNS: _Look = ("hidden", "columns")
+_HIDDEN_ROWS: _Look = ("hidden", "rows")
+_HIDDEN_COLUMNS: _Look = ("hidden", "columns")
 """Mark a hidden range. They come with its first and last index instead of row and column."""
 _RUNS = "runs"
 """Used as a look's format when its text is a JSON list of (text, vertical alignment) pieces."""
@@ -91,7 +91,7 @@ def _format(code: str, *, negative: bool = False) -> tuple[bool, int | None]:
 
 
 def _as_code(number: float, code: str) -> str | None:
-    """Return an integer as a code format shows it; None if the format adds nothing or is no code's.
+    """Return an integer as a code format shows it; None for other formats, or if unchanged.
 
     >>> _as_code(9538, "00000"), _as_code(7, '"P"00'), _as_code(1234, "00-000"), _as_code(25, "00")
     ('09538', 'P07', '01-234', None)
@@ -128,30 +128,25 @@ def _encode_cell(cell: object, look: _Look | None) -> object:
 
 def _encode_number(cell: float, code: str) -> object:
     """Return the JSON form of a number that has the number format `code`."""
-    percent, places = _format(code, negative=cell < 0)
-    stored_number = Decimal(f"{cell * 100:.10g}" if percent else f"{cell:.15g}")
+    is_percentage, places = _format(code, negative=cell < 0)
+    stored_number = Decimal(f"{cell * 100:.10g}" if is_percentage else f"{cell:.15g}")
     shown_number = stored_number if places is None else _round_half_up(stored_number, places)
-    sign = "%" if "%" in code else ""
-    if (places or 0) < _LEAST_PLACES:
-        if not sign and abs(shown_number - stored_number) > _NOISE:
-            return {"number": cell, "shown": f"{shown_number:f}", "rounded": True}
-        return _as_percentage(stored_number) if sign else cell
-    reading = (
-        _as_percentage(shown_number)
-        if sign
-        else cell
-        if shown_number == stored_number
-        else float(shown_number)
-    )
-    if abs(shown_number - stored_number) > _NOISE:
-        return [reading, f"{stored_number:f}{sign}", f"{shown_number:f}{sign}"]
-    if (
-        not sign
-        and shown_number % 1
-        and (padded_text := f"{shown_number:.{places}f}").endswith("0")
-    ):
-        return {"number": reading, "shown": padded_text}
-    return reading
+    hides_decimals = (places or 0) < _LEAST_PLACES  # then the stored number counts, not the shown
+    if "%" in code and hides_decimals:
+        return _as_percentage(stored_number)
+    is_rounded = abs(shown_number - stored_number) > _NOISE
+    if "%" in code:
+        text = _as_percentage(shown_number)
+        return [text, f"{stored_number:f}%", f"{shown_number:f}%"] if is_rounded else text
+    if hides_decimals:
+        with_shown_text = {"number": cell, "shown": f"{shown_number:f}", "rounded": True}
+        return with_shown_text if is_rounded else cell
+    number = cell if shown_number == stored_number else float(shown_number)
+    if is_rounded:
+        return [number, f"{stored_number:f}", f"{shown_number:f}"]
+    if shown_number % 1 and (padded_text := f"{shown_number:.{places}f}").endswith("0"):
+        return {"number": number, "shown": padded_text}  # 1.10 may be a code, distinct from 1.1
+    return number
 
 
 def _as_percentage(number: Decimal) -> str:
@@ -210,8 +205,8 @@ def _targets(package: ZipFile, book: str) -> dict[str, str]:
     }
 
 
-def _xlsx_looks(package: ZipFile) -> dict[str, _Looks]:
-    """Return the looks of the cells of an .xlsx, by sheet name."""
+def _xlsx_styles(package: ZipFile) -> tuple[dict[int, _Look], set[int]]:
+    """Return the significant number formats by style index, and the styles that strike out."""
     formats: dict[int, str] = {}
     format_ids: list[int] = []
     fonts: set[int] = set()
@@ -236,7 +231,12 @@ def _xlsx_looks(package: ZipFile) -> dict[str, _Looks]:
             formats = dict(
                 zip(ids, (entry.get("formatCode", "") for entry in section), strict=True)
             )
-    looks = _significant_looks(formats, format_ids)
+    return _significant_looks(formats, format_ids), struck
+
+
+def _xlsx_looks(package: ZipFile) -> dict[str, _Looks]:
+    """Return the looks of the cells of an .xlsx, by sheet name."""
+    looks, struck = _xlsx_styles(package)
     targets = _targets(package, "workbook.xml")
     texts = enumerate(_elements(package, "xl/sharedStrings.xml", "si"))
     shifted_texts = {
@@ -267,6 +267,7 @@ def _xlsx_shifted(text: Element) -> _Look | None:
     return _RUNS, json.dumps([(text.findtext("{*}t", ""), ""), *runs])
 
 
+# Signs of a look in a sheet's XML: raised or lowered text, a formula, an error, something hidden.
 _NOT_PLAIN = re.compile(rb"""vertAlign|[<:]f[\s/>]|t=["']e["']|hidden=["'][1t]""")
 _EMPTY_ROWS = re.compile(
     rb"""(?:<row r="(?![^<>]*hidden=["'][1t])[^<>]*+"""
@@ -293,11 +294,11 @@ def _xlsx_sheet(
         hidden = cells.get("hidden", "0") not in _OFF
         if tag == "col":
             if hidden:
-                yield int(cells.get("min", 0)) - 1, int(cells.get("max", 0)) - 1, _COLUMNS
+                yield int(cells.get("min", 0)) - 1, int(cells.get("max", 0)) - 1, _HIDDEN_COLUMNS
             continue
         row, column = int(cells.get("r") or row + 1), 0
         if hidden:
-            yield row - 1, row - 1, _ROWS
+            yield row - 1, row - 1, _HIDDEN_ROWS
         for cell in cells:
             if place := cell.get("r"):
                 letters = place.rstrip("0123456789")
@@ -319,14 +320,15 @@ def _xlsx_look(
     """Return the look of a cell; `no_results` are what is stored for a formula never computed."""
     children = {_local(child.tag): child.text for child in cell}
     kind, value = cell.get("t"), children.get("v") or ""
-    if kind == "e":
+    if kind == "e":  # an error
         return "", value if _ERROR.fullmatch(value) else _OTHER_ERROR
-    if kind == "s":
+    if kind == "s":  # the value is an index into the shared strings
         return shifted_texts.get(value)
-    if "is" in children:
+    if "is" in children:  # an inline string
         return _xlsx_shifted(cell.findall("{*}is")[0])
-    is_text = kind == "str" and "v" in children
-    if "f" in children and value in no_results and not is_text:
+    is_formula = "f" in children
+    has_text_result = kind == "str" and "v" in children
+    if is_formula and value in no_results and not has_text_result:
         return "", _UNCOMPUTED
     return looks.get(int(cell.get("s") or 0)) if value else None
 
@@ -338,9 +340,10 @@ def _column(letters: str) -> int:
     >>> _column("A"), _column("AB")
     (0, 27)
     """
-    return (
-        sum((ord(c) - ord("A") + 1) * int(26**n) for n, c in enumerate(letters.upper()[::-1])) - 1
-    )
+    number = 0
+    for letter in letters.upper():
+        number = number * 26 + ord(letter) - ord("A") + 1
+    return number - 1
 
 
 def _ods_looks(package: ZipFile) -> dict[str, _Looks]:
@@ -372,7 +375,9 @@ def _ods_looks(package: ZipFile) -> dict[str, _Looks]:
                 counts[kind], counts[kind] + int(attributes.get(f"number-{kind}s-repeated", 1))
             )
             if attributes.get("visibility", "visible") != "visible":
-                looks.append((span.start, span.stop - 1, _ROWS if kind == "row" else _COLUMNS))
+                looks.append(
+                    (span.start, span.stop - 1, _HIDDEN_ROWS if kind == "row" else _HIDDEN_COLUMNS)
+                )
             looks += _ods_cells(element, span, struck, shifts)
             counts[kind] = span.stop
     return sheets
@@ -396,11 +401,14 @@ def _ods_shifted(cell: Element, shifts: Mapping[str, str]) -> _Look | None:
     """Return the look of a cell with superscript or subscript text; None for other cells."""
     runs = []
     for index, line in enumerate(cell.findall("{*}p")):
-        runs.append(("\n" * bool(index) + (line.text or ""), ""))
+        line_break = "\n" if index else ""
+        runs.append((line_break + (line.text or ""), ""))
         for span in line:
             shift = shifts.get(_attributes(span).get("style-name", ""), "")
             runs += ("".join(span.itertext()) or " ", shift), (span.tail or "", "")
-    return (_RUNS, json.dumps([run for run in runs if run[0]])) if any(s for _, s in runs) else None
+    if not any(shift for _, shift in runs):
+        return None
+    return _RUNS, json.dumps([(text, shift) for text, shift in runs if text])
 
 
 _ODS_CODE = re.compile(r"0\d+|[A-Za-z]+[-.]?\d+|\d+(?:-\d+)+")
@@ -426,15 +434,23 @@ def _ods_look(cell: Element) -> _Look | None:
         digits = re.sub(r"\D", "", text)
         if Decimal(digits) == Decimal(attributes["value"]):
             return "", text
-    percent = "percentage" in kinds
-    sign = "%" if percent else '"%"' if text.endswith("%") else ""
+    number_format = _infer_format(text, attributes["value"], is_percentage="percentage" in kinds)
+    return (number_format, "") if number_format else None
+
+
+def _infer_format(text: str, stored_value: str, *, is_percentage: bool) -> str | None:
+    """Return a number format, such as 0.00%, that shows a value as `text`; None if none matters."""
+    literal_sign = '"%"' if text.endswith("%") else ""  # quoted, it does not multiply by 100
+    sign = "%" if is_percentage else literal_sign
     if decimals := re.search(r"[.,](\d+)\D*$", text):
-        number = abs(Decimal(attributes["value"])) * (100 if percent else 1)
-        shown_number = Decimal(re.sub(r"\D", "", text)).scaleb(-len(decimals[1]))
-        if _round_half_up(Decimal(f"{number:.15g}"), len(decimals[1])) == shown_number:
-            return f"0.{'0' * len(decimals[1])}{sign}", ""
-    is_whole = re.fullmatch(r"-?\d+", text) and "." in attributes["value"]
-    return (f"0{sign}", "") if sign or is_whole else None
+        places = len(decimals[1])
+        number = abs(Decimal(stored_value)) * (100 if is_percentage else 1)
+        shown_number = Decimal(re.sub(r"\D", "", text)).scaleb(-places)
+        # They differ if the mark only separates thousands.
+        if _round_half_up(Decimal(f"{number:.15g}"), places) == shown_number:
+            return f"0.{'0' * places}{sign}"
+    hides_decimals = re.fullmatch(r"-?\d+", text) and "." in stored_value
+    return f"0{sign}" if sign or hides_decimals else None
 
 
 # Formats of .xls
@@ -456,8 +472,8 @@ def _xls_looks(raw: bytes) -> dict[str, _Looks]:
 
 
 def _xls_sheet(book: xlrd.Book, sheet: xlrd.sheet.Sheet, looks: Mapping[int, _Look]) -> _Looks:
-    yield from ((n, n, _ROWS) for n, row in sheet.rowinfo_map.items() if row.hidden)
-    yield from ((n, n, _COLUMNS) for n, column in sheet.colinfo_map.items() if column.hidden)
+    yield from ((n, n, _HIDDEN_ROWS) for n, row in sheet.rowinfo_map.items() if row.hidden)
+    yield from ((n, n, _HIDDEN_COLUMNS) for n, column in sheet.colinfo_map.items() if column.hidden)
     struck = {n for n, font in enumerate(book.font_list) if font.struck_out}
     for row, cells in enumerate(sheet.get_rows()):
         for column, cell in enumerate(cells):
@@ -529,7 +545,7 @@ def main(memory: int, seconds: int) -> None:
     resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
     resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds))
     raw = sys.stdin.buffer.read()
-    if refusal := None if raw.startswith(_ZIP) else _refusal(raw):
+    if not raw.startswith(_ZIP) and (refusal := _refusal(raw)):
         _write_line(refusal)
         return
     try:
@@ -559,7 +575,7 @@ def _write_sheet(
 
     Cells without a value may lie outside the rows that the library found.
     """
-    marks: dict[_Look, list[tuple[int, int]]] = {_STRUCK: [], _ROWS: [], _COLUMNS: []}
+    marks: dict[_Look, list[tuple[int, int]]] = {_STRUCK: [], _HIDDEN_ROWS: [], _HIDDEN_COLUMNS: []}
     by_row: dict[int, dict[int, _Look]] = defaultdict(dict)
     for row, column, look in looks:
         if look in marks:

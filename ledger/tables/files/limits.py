@@ -26,7 +26,7 @@ MOST_UNPACKED = 1_000 * MEGABYTE
 
 
 @dataclass(slots=True)
-class Counting:
+class SizeCounter:
     """Counts the rows and cells of a file. UnreadableFile is raised at the first one too many."""
 
     rows: int = 0

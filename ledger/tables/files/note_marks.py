@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import groupby
 
 from ledger.kernel import patterns as re
-from ledger.tables.files.sheets import Sheets, letters, texts_in
+from ledger.tables.files.sheets import Sheets, column_letters, texts_in
 
 _RAISED, _LOWERED = "⁰¹²³⁴⁵⁶⁷⁸⁹⁽⁾", "₀₁₂₃₄₅₆₇₈₉₍₎"
 _SHIFTED = {
@@ -13,6 +13,7 @@ _SHIFTED = {
     "subscript": str.maketrans("0123456789()", _LOWERED),
 }
 _SMALL = f"[{_RAISED}{_LOWERED}]"
+# A number with footnote marks such as ¹, * or (a). The groups capture the number and any unit.
 _MARKED = re.compile(
     r"\s*+([-+−–]? ?[0-9][0-9.,/]*+(?<=[0-9]))(\s?(?:điểm|đ|%))?"
     rf"(?:\s?(?:[⁽₍][a-c*][⁾₎]|{_SMALL},?|\*|[(\[](?:[1-9a-c]|\*+|{_SMALL}+)[)\]]))++"
@@ -30,6 +31,7 @@ def joined_runs(runs: Iterable[tuple[str, str]]) -> str:
     text = ""
     for alignment, group in groupby(runs, key=lambda run: run[1]):
         piece = "".join(run[0] for run in group)
+        # Letters are not translated, so bracket one after a digit to keep it visible as a mark.
         if alignment in _SHIFTED and text[-1:].isdigit() and piece in {"a", "b", "c"}:
             piece = f"({piece})"
         text += piece.translate(_SHIFTED.get(alignment, {}))
@@ -50,7 +52,8 @@ def without_note_marks(sheets: Sheets) -> Sheets:
                     cells[column] = "".join(matches[cell].groups(""))
                     originals[row.number, column] = cell.strip()
                     changes.append(
-                        f"ô {letters(column)}{row.number} «{cell.strip()}» đọc là {cells[column]}"
+                        f"ô {column_letters(column)}{row.number} «{cell.strip()}» "
+                        f"đọc là {cells[column]}"
                     )
             if cells:
                 rows[row_index] = row._replace(cells=tuple(cells))

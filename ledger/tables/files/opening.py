@@ -6,10 +6,15 @@ from ledger.tables.files.limits import MOST_ROWS, check_size, reading_in_time
 from ledger.tables.files.note_marks import without_note_marks
 from ledger.tables.files.sheets import Sheets
 from ledger.tables.files.text_files import read_text
-from ledger.tables.files.workbooks import KINDS, ZIP, read_workbook, with_comments_marked
+from ledger.tables.files.workbooks import (
+    ACCEPTED_FILE_KINDS,
+    ZIP_SIGNATURE,
+    read_workbook,
+    with_comments_marked,
+)
 from ledger.text.unreadable import UnreadableFile
 
-WORKBOOKS = (ZIP, b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
+WORKBOOKS = (ZIP_SIGNATURE, b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
 _OTHERS = {
     b"PK\x05\x06": "là tệp nén trống",
     b"Rar!\x1a": "là tệp nén, không phải bảng tính",
@@ -41,7 +46,7 @@ def _read(file: str, raw: bytes, most_rows: int) -> Sheets:
         raise UnreadableFile("là tệp PDF, không phải bảng tính", accepts)
     for begins, says in _OTHERS.items():
         if raw.startswith(begins):
-            raise UnreadableFile(both(says, "This is not a table."), KINDS)
+            raise UnreadableFile(both(says, "This is not a table."), ACCEPTED_FILE_KINDS)
     if _WEB_PAGE.match(raw):
         says = both(
             "là trang web hoặc XML, dù tên tệp có thể là .xls",

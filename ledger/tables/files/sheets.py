@@ -10,7 +10,7 @@ from ledger.tables.grids import SheetGrid
 
 Cell = str | int | float | bool | date | datetime | time
 """The content of a cell; an empty one is an empty text. Text files have only text."""
-Listed = Literal["units", "ratings", "awards", "proposals", "reprimands"]
+ListKind = Literal["units", "ratings", "awards", "proposals", "reprimands"]
 """The kinds of list that a document can give in sentences instead of a table."""
 
 
@@ -63,7 +63,7 @@ class SheetMarks(NamedTuple):
     noted: Mapping[tuple[int, int], str] = {}
     """Figures as they are written with their note marks, by row and column."""
     rounded_rows: frozenset[int] = frozenset()
-    """Rows in which a figure is stored with more digits than it shows."""
+    """Rows in which a figure was read as shown, though it is stored with more digits."""
     in_word: Mapping[int, str] = {}
     """Which table of a Word file each row is in, and which row of it."""
     hides_merges: bool = False
@@ -71,10 +71,10 @@ class SheetMarks(NamedTuple):
     has_comments: bool = False
     """Whether its file has comments, which are never recorded."""
     comments: tuple[tuple[str, str], ...] = ()
-    """The cell and the text of those in an Excel file, on whichever sheet."""
+    """The cell and the text of each comment in an Excel file, on whichever sheet."""
     is_prose: bool = False
     """Whether it is a document's running text; any table in it was generated from its lists."""
-    listed: Listed | None = None
+    listed: ListKind | None = None
     """The subject of that table, if there is one."""
     prose: Prose | None = None
     """The paragraphs from which that table was generated."""
@@ -111,10 +111,10 @@ def width_of(rows: Iterable[SheetRow]) -> int:
     return max((len(row.cells or ()) for row in rows), default=0)
 
 
-def letters(column: int) -> str:
+def column_letters(column: int) -> str:
     """Return the letters of a column, counted from 0.
 
-    >>> letters(0), letters(25), letters(26), letters(701), letters(702)
+    >>> tuple(map(column_letters, (0, 25, 26, 701, 702)))
     ('A', 'Z', 'AA', 'ZZ', 'AAA')
     """
     name, rest = "", column + 1

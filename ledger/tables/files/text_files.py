@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
-from ledger.tables.files.limits import MOST_ROWS, Counting, check_cells
+from ledger.tables.files.limits import MOST_ROWS, SizeCounter, check_cells
 from ledger.tables.files.sheets import Sheet, SheetRow, Sheets
 from ledger.text.decoding import decode
 
 _DELIMITERS = [",", ";", "\t"]
 _SAMPLE, _SAMPLE_LINES = 4_000, 40
 _LINE = re.compile(r"[^\r\n]+\r?\n?|\r\n?|\n")
-_SEP = re.compile(r'\s*"?sep=(.)"?[,;\t]*\r?\n?', re.IGNORECASE)
+_SEP = re.compile(r'\s*"?sep=(.)"?[,;\t]*\r?\n?', re.IGNORECASE)  # Excel's first line «sep=;»
 
 
 def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
@@ -26,8 +26,8 @@ def read_text(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
     check_cells(text.count(delimiter))  # before the memory for them is taken
     if max(text.count("\n"), text.count("\r")) > most_rows:  # likewise; some lines may be empty
         # Count the rows without storing them; this raises if there are too many.
-        deque(_rows(text, delimiter, first_line, Counting(most_rows=most_rows)), maxlen=0)
-    rows = tuple(_rows(text, delimiter, first_line, Counting(most_rows=most_rows)))
+        deque(_rows(text, delimiter, first_line, SizeCounter(most_rows=most_rows)), maxlen=0)
+    rows = tuple(_rows(text, delimiter, first_line, SizeCounter(most_rows=most_rows)))
     return Sheets(file, (Sheet("", rows, delimiter=delimiter),), (remark,) if remark else ())
 
 
@@ -40,7 +40,7 @@ def _delimiter(text: str) -> str:
     return (dialect and dialect.delimiter) or ","
 
 
-def _rows(text: str, delimiter: str, first_line: int, counting: Counting) -> Iterator[SheetRow]:
+def _rows(text: str, delimiter: str, first_line: int, counting: SizeCounter) -> Iterator[SheetRow]:
     lines = (line[0] for line in _LINE.finditer(text))
     reader = csv.reader(lines, delimiter=delimiter, strict=True)
     while True:

@@ -26,10 +26,16 @@ from xml.etree.ElementTree import Element, SubElement, TreeBuilder
 from xml.parsers.expat import ExpatError, ParserCreate
 
 from ledger.kernel import patterns as re
-from ledger.tables.files.limits import MEGABYTE, Counting, check_sheets
+from ledger.tables.files.limits import MEGABYTE, SizeCounter, check_sheets
 from ledger.tables.files.note_marks import joined_runs
 from ledger.tables.files.sheets import Sheet, SheetMarks, SheetRow, Sheets
-from ledger.tables.headings import is_figure, is_foot, is_number, is_stationery, plain
+from ledger.tables.headings import (
+    is_figure,
+    is_row_number,
+    is_signature_row,
+    is_stationery,
+    normalised_text,
+)
 from ledger.tables.paper_head import paper_head
 from ledger.tables.prose_lists.prose import ProseTable, prose_table
 from ledger.text.unreadable import UnreadableFile
@@ -50,7 +56,7 @@ _LIST = "pPr/numPr/numId"
 _OFF = frozenset({"0", "false", "off"})
 _NOT_SHOWN = frozenset({"del", "moveFrom", "Fallback", "pPr", "rPr", "tcPr"})
 _SIGNS = {"tab": " ", "ptab": " ", "br": "\n", "cr": "\n", "noBreakHyphen": "-", "sym": "□"}
-_OF_EQUATION = {"num": "(", "den": "/(", "sup": "(", "sub": "(", "deg": "("}
+_EQUATION_PREFIXES = {"num": "(", "den": "/(", "sup": "(", "sub": "(", "deg": "("}
 """The parts of an equation that stand above or below the line, and what is read before each."""
 _NOTES = ("footnoteReference", "endnoteReference")
 _LEAST_SHIFT = 3
@@ -71,12 +77,12 @@ _ROMAN = ("", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX")
 
 
 class _Row(NamedTuple):
-    """A paragraph or a row of a table; `continued` are the columns merged with the row above."""
+    """A paragraph or a table's row; in `merged_columns` it is merged with the row above."""
 
     cells: Sequence[str]
     struck: bool = False
     hidden: bool = False
-    continued: Sequence[int] = ()
+    merged_columns: Sequence[int] = ()
     is_paragraph: bool = False
     place: str = ""
     is_bulleted: bool = False
@@ -122,29 +128,38 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
                 _part(package, _related_part(package, document, kind, f"word/{kind}.xml"))
                 for kind in ("numbering", "styles")
             )
-        parts = _rows_by_sheet(body, _Text(numbering, styles), Counting(most_rows=most_rows))
+        parts = _rows_by_sheet(
+            body, _TextReader(numbering, styles), SizeCounter(most_rows=most_rows)
+        )
     except (
         zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, RecursionError,
         LookupError, OSError,
     ):  # fmt: skip
         raise _damaged_error() from None
     parts[0] = [*_with_letterhead(parts[0])]
-    rows = [*takewhile(lambda r: r.is_paragraph or r.is_stationery, parts[0])]
+    return _sheets_of_tables_and_prose(file, parts)
+
+
+def _sheets_of_tables_and_prose(file: str, parts: Sequence[Sequence[_Row]]) -> Sheets:
+    """Make a sheet of each part's rows; add one for lists in the opening prose if they are data."""
+    rows = [*takewhile(lambda row: row.is_paragraph or row.is_stationery, parts[0])]
     prose_sheet = _prose_sheet(rows)
     has_tables = any(not (row.is_paragraph or row.is_stationery) for row in parts[0])
     texts = {
-        index: "- " * row.is_bulleted + normalize("NFC", row.cells[0])
+        index: ("- " if row.is_bulleted else "") + normalize("NFC", row.cells[0])
         for index, row in enumerate(rows)
         if row.is_paragraph
     }
-    table = prose_table(texts, head := paper_head(prose_sheet))
+    head = paper_head(prose_sheet)
+    table = prose_table(texts, head)
     if has_tables:
         sheets = tuple(_sheet(f"Bảng {n}", rows) for n, rows in enumerate(parts, start=1))
-        # A decision that forms a cluster may have the criteria as its annex.
+        # A decision may list a cluster's units in its prose, and have the criteria as an annex.
         has_unit_table = any(map(_has_unit_heading, chain(*parts)))
-        if not (table and table.rows and table.listed == "units") or has_unit_table:
-            return Sheets(file, sheets)
-        return Sheets(file, (_sheet_with_lists(rows, table), *sheets), (*table.remarks, _HAS_ANNEX))
+        if table and table.rows and table.list_kind == "units" and not has_unit_table:
+            unit_list = _sheet_with_lists(rows, table)
+            return Sheets(file, (unit_list, *sheets), (*table.remarks, _HAS_ANNEX))
+        return Sheets(file, sheets)
     if table:
         return Sheets(file, (_sheet_with_lists(rows, table),), tuple(table.remarks))
     if not (head.paper or head.issuer or any(row.is_stationery for row in rows)):
@@ -154,7 +169,7 @@ def read_word(file: str, raw: bytes, document: str, most_rows: int) -> Sheets:
 
 
 def _has_unit_heading(row: _Row) -> bool:
-    cells = () if row.is_paragraph or row.is_stationery else map(plain, row.cells)
+    cells = () if row.is_paragraph or row.is_stationery else map(normalised_text, row.cells)
     return any(
         re.match("(?:ten |cac )?(?:don vi|thanh vien|co quan|truong)(?! tinh)", cell)
         for cell in cells
@@ -175,7 +190,7 @@ def _sheet_with_lists(rows: Sequence[_Row], table: ProseTable) -> Sheet:
 
 def _prose_sheet(rows: Sequence[_Row], table: ProseTable | None = None) -> Sheet:
     sheet = _sheet("Lời văn", rows)
-    subject, prose = (table.listed, table.prose) if table else (None, None)
+    subject, prose = (table.list_kind, table.prose) if table else (None, None)
     return replace(sheet, marks=sheet.marks._replace(is_prose=True, listed=subject, prose=prose))
 
 
@@ -272,12 +287,15 @@ def _children(element: Element, *tags: str) -> Iterator[Element]:
 
 def _runs(element: Element) -> Iterator[Element]:
     """Yield a paragraph's runs, with brackets that keep the digits of an equation apart."""
-    for child in _children(element, "r", *_OF_EQUATION):
+    for child in _children(element, "r", *_EQUATION_PREFIXES):
         if child.tag == "r":
             yield child
             continue
         before, after = Element("r"), Element("r")
-        SubElement(before, "t").text, SubElement(after, "t").text = _OF_EQUATION[child.tag], ")"
+        SubElement(before, "t").text, SubElement(after, "t").text = (
+            _EQUATION_PREFIXES[child.tag],
+            ")",
+        )
         yield from (before, *_runs(child), after)
 
 
@@ -316,7 +334,7 @@ def _visible_text(runs: Sequence[_Run]) -> str:
     return f"{text.rstrip()}*" if has_note and is_figure(text) else text
 
 
-class _Text:
+class _TextReader:
     """Reads paragraphs in their order, and counts those that Word numbers by itself."""
 
     def __init__(self, numbering: Element, styles: Element) -> None:
@@ -324,25 +342,27 @@ class _Text:
         self._kinds = {kind.get("abstractNumId"): kind for kind in numbering.findall("abstractNum")}
         self._lists = {entry.get("numId"): entry for entry in numbering.findall("num")}
         self._counts: dict[str, dict[int, int]] = {}
-        self._begun: set[tuple[str, int]] = set()
-        self._usual = {
+        self._started_levels: set[tuple[str, int]] = set()
+        self._default_styles = {
             style.get("type"): style.get("styleId", "")
             for style in styles.findall("style")
             if style.get("default", "0") not in _OFF
         }
-        self._until = time.thread_time() + SECONDS
+        self._deadline = time.thread_time() + SECONDS
 
-    def of(self, element: Element, table: Sequence[Element], met: list[_Run]) -> str:
+    def read(self, element: Element, table: Sequence[Element], met: list[_Run]) -> str:
         """Return the text of a paragraph or cell under a table's formats; add its runs to `met`."""
         if element.tag != "p":
-            return "\n".join(self.of(p, table, met) for p in _children(element, "p")).strip()
-        styles = self.styles(_value(element, "pPr/pStyle", self._usual.get("paragraph", "")))
+            return "\n".join(self.read(p, table, met) for p in _children(element, "p")).strip()
+        styles = self.styles(
+            _value(element, "pPr/pStyle", self._default_styles.get("paragraph", ""))
+        )
         runs = []
         for run in _runs(element):
             text = ""
             for part in _children(run, "t", "p", "ddList", *_SIGNS):
                 if part.tag == "p":
-                    text += f"\n{self.of(part, (), met)}\n"
+                    text += f"\n{self.read(part, (), met)}\n"
                 elif part.tag == "ddList":
                     text += _selected_entry(part)
                 else:
@@ -360,10 +380,11 @@ class _Text:
             for setting in source.findall("rPr/*"):
                 formats.setdefault(setting.tag, setting.get("val", "on"))
         height = re.fullmatch(r"(-?[0-9]{1,4}(?:\.[0-9]+)?)(pt)?", formats.get("position", ""))
+        half_points_per_unit = 2 if height and height[2] else 1
         return _Run(
             text,
-            formats.get("vertAlign", ""),
-            float(height[1]) * (2 if height[2] else 1) if height else 0,
+            alignment=formats.get("vertAlign", ""),
+            position=float(height[1]) * half_points_per_unit if height else 0,
             struck=any(formats.get(line, "0") not in _OFF for line in ("strike", "dstrike")),
             hidden=formats.get("vanish", "0") not in _OFF,
             is_note=any(part.tag in _NOTES for part in run),
@@ -371,7 +392,7 @@ class _Text:
 
     def styles(self, name: str) -> list[Element]:
         """Return a style and those that it is based on, the nearest first."""
-        if time.thread_time() > self._until:
+        if time.thread_time() > self._deadline:
             raise _too_long_error()
         styles: list[Element] = []
         while name in self._styles and len(styles) < _MOST_BASES:
@@ -380,7 +401,7 @@ class _Text:
         return styles
 
     def is_bulleted(self, paragraph: Element) -> bool:
-        """Return whether a paragraph is in one of Word's lists, but shows no number."""
+        """Return whether a paragraph is an item of one of Word's bulleted lists."""
         formats = [paragraph, *self.styles(_value(paragraph, "pPr/pStyle"))]
         word_list = self._lists.get(_nearest_value(formats, _LIST))
         levels = self._kinds.get(self._kind(word_list), Element("none")).findall("lvl")
@@ -413,17 +434,13 @@ class _Text:
         level = levels.get(str(depth))
         if _value(level, "numFmt") in {"bullet", "none"}:
             return ""
-        counts = {
-            level_depth: count
-            for level_depth, count in self._counts.get(kind, {}).items()
-            if depth
-            >= min(level_depth, _count(levels.get(str(level_depth)), "lvlRestart", level_depth))
-        }
+        counts = _continuing_counters(self._counts.get(kind, {}), levels, depth)
         counts[depth] = counts[depth] + 1 if depth in counts else _count(level, "start", 1)
-        if (name, depth) not in self._begun:
+        # Lists of one kind share counters, but each may restart a level when it first uses it.
+        if (name, depth) not in self._started_levels:
             restart = f"lvlOverride[@ilvl='{depth}']/startOverride"
             counts[depth] = _count(word_list, restart, counts[depth])
-            self._begun.add((name, depth))
+            self._started_levels.add((name, depth))
         for skipped_depth in range(depth):  # a level that was skipped has used up its first number
             counts.setdefault(skipped_depth, _count(levels.get(str(skipped_depth)), "start", 1))
         self._counts[kind] = counts
@@ -438,8 +455,20 @@ class _Text:
         return re.sub(r"%([1-9])", fill_placeholder, _value(level, "lvlText")[:_MOST_COLUMNS])
 
 
+def _continuing_counters(
+    counts: dict[int, int], levels: dict[str | None, Element], item_depth: int
+) -> dict[int, int]:
+    """Return the counters, by depth, that an item does not restart; by default deeper ones do."""
+    continuing = {}
+    for depth, count in counts.items():
+        restarts_above = min(depth, _count(levels.get(str(depth)), "lvlRestart", depth))
+        if item_depth >= restarts_above:
+            continuing[depth] = count
+    return continuing
+
+
 def _depth(formats: Sequence[Element], levels: Sequence[Element]) -> int:
-    """Return a paragraph's level in its list: the one that names its style, or that it names."""
+    """Return a paragraph's list level: the one linked to its style or set by `ilvl`, else 0."""
     depth_by_style = {_value(level, "pStyle"): level.get("ilvl", "") for level in levels}
     for source in formats:
         depth = depth_by_style.get(source.get("styleId", "?")) or _value(source, "pPr/numPr/ilvl")
@@ -457,7 +486,7 @@ def _format_number(number: int, style: str) -> str:
     return text.lower() if style.startswith("lower") else text
 
 
-def _rows(table: Element, text: _Text, counting: Counting) -> Iterator[_Row]:
+def _rows(table: Element, text: _TextReader, counting: SizeCounter) -> Iterator[_Row]:
     """Yield the rows of a table; a merged cell has its text in its first row and column."""
     styles = text.styles(_value(table, "tblPr/tblStyle"))
     for row in _children(table, "tr"):
@@ -467,7 +496,7 @@ def _rows(table: Element, text: _Text, counting: Counting) -> Iterator[_Row]:
         merged_columns, runs = [], list[_Run]()
         for cell in _children(row, "tc"):
             if _value(cell, "tcPr/vMerge", "restart") == "restart":
-                cells.append(text.of(cell, styles, runs))
+                cells.append(text.read(cell, styles, runs))
             else:
                 merged_columns.append(len(cells))
                 cells.append("")
@@ -480,24 +509,24 @@ def _rows(table: Element, text: _Text, counting: Counting) -> Iterator[_Row]:
 
 
 @dataclass
-class _Part:
+class _SheetDraft:
     """The rows of one sheet, and the first row of its table."""
 
     rows: list[_Row] = field(default_factory=list)
     header: Sequence[str] = ()
 
-    def goes_on_with(self, first: Sequence[str], between: Sequence[_Row]) -> bool:
+    def is_continued_by(self, first: Sequence[str], between: Sequence[_Row]) -> bool:
         """Return whether a table whose first row is `first` continues this one.
 
-        It does if it repeats the header with nothing in between, or has the same width and
-        begins with data instead of headings.
+        It does if this sheet has no table yet, if it repeats the header with nothing in between,
+        or if it has the same width and begins with data instead of headings.
         """
         if not self.header:
             return True
         if first == self.header:
             return not between
         return len(first) == len(self.header) and (
-            any(map(is_figure, first)) or any(map(is_number, first[:1]))
+            any(map(is_figure, first)) or any(map(is_row_number, first[:1]))
         )
 
 
@@ -512,20 +541,21 @@ def _blocks(element: Element) -> Iterator[Element]:
 
 
 def _is_stationery(rows: Sequence[_Row]) -> bool:
-    """Return whether a table is a letterhead or the signatures, however many rows it takes."""
+    """Return whether a small table without figures is empty, a letterhead or the signatures."""
     cells = [cell for row in rows for cell in row.cells]
     is_small = len(rows) <= _LETTERHEAD_LINES and not any(map(is_figure, cells))
     is_narrow = all(sum(map(bool, row.cells)) <= _LETTERHEAD_ROWS for row in rows)
     return is_small and is_narrow and (not any(cells) or is_stationery(cells))
 
 
-def _rows_by_sheet(body: Element, text: _Text, counting: Counting) -> list[list[_Row]]:
-    """Return the rows of each sheet. Short tables without figures are letterheads or signatures."""
-    parts, tables = [_Part()], 0
+def _rows_by_sheet(body: Element, text: _TextReader, counting: SizeCounter) -> list[list[_Row]]:
+    """Return the rows of each sheet; stationery and short tables without figures start none."""
+    parts, tables = [_SheetDraft()], 0
     between: list[_Row] = []
     for block in _blocks(body):
         if block.tag == "p":
-            if says := text.of(block, (), runs := list[_Run]()):
+            runs: list[_Run] = []
+            if says := text.read(block, (), runs):
                 counting.add(1)
                 struck, hidden = any(r.struck for r in runs), any(r.hidden for r in runs)
                 row = _Row([says], struck, hidden, is_paragraph=True)
@@ -538,13 +568,15 @@ def _rows_by_sheet(body: Element, text: _Text, counting: Counting) -> list[list[
         if len(rows) <= _LETTERHEAD_ROWS and not any(is_figure(c) for r in rows for c in r.cells):
             between += rows
             continue
-        if not parts[-1].goes_on_with(rows[0].cells, between):
-            parts.append(_Part())
+        if not parts[-1].is_continued_by(rows[0].cells, between):
+            parts.append(_SheetDraft())
             check_sheets(len(parts))
-        part, tables = parts[-1], tables + 1
+        part = parts[-1]
+        tables += 1
         rows = [row._replace(place=f"bảng {tables}, dòng {n}") for n, row in enumerate(rows, 1)]
         part.rows += [*between, *(rows[1:] if rows[0].cells == part.header else rows)]
-        part.header, between = part.header or rows[0].cells, []
+        part.header = part.header or rows[0].cells
+        between = []
     parts[-1].rows += between
     return [part.rows for part in parts]
 
@@ -554,23 +586,11 @@ def _sheet(name: str, rows: Sequence[_Row]) -> Sheet:
     begins: dict[tuple[int, int], int] = {}
     """The first row of each cell that is merged downwards, by its column and last row."""
     for number, row in by_number.items():
-        for column in row.continued:
+        for column in row.merged_columns:
             begins[column, number] = begins.pop((column, number - 1), number - 1)
-    below: set[int] = set()
-    width = max((len(row.cells) for row in rows), default=0)
-    for is_paragraph, block in groupby(
-        by_number, key=lambda number: by_number[number].is_paragraph
-    ):
-        block_cells = {number: by_number[number].cells for number in block}
-        if is_paragraph:
-            below.update(block_cells)
-        elif any(is_figure(cell) for cells in block_cells.values() for cell in cells) or (
-            len(top := block_cells[min(block_cells)]) == width and not is_foot(top)
-        ):
-            below.clear()  # the table goes on, so these were headings within it
     marks = SheetMarks(
         in_word={number: row.place for number, row in by_number.items()},
-        paragraphs_below=frozenset(below),
+        paragraphs_below=_paragraphs_below_table(by_number),
         struck_rows=frozenset(
             number for number, row in by_number.items() if row.struck and not row.is_paragraph
         ),
@@ -583,3 +603,19 @@ def _sheet(name: str, rows: Sequence[_Row]) -> Sheet:
         SheetRow(number, tuple(row.cells)) for number, row in by_number.items() if any(row.cells)
     )
     return Sheet(name, tuple(filled_rows), marks=marks)
+
+
+def _paragraphs_below_table(rows: dict[int, _Row]) -> frozenset[int]:
+    """Return the numbers of the paragraphs that no further part of the table follows."""
+    below: set[int] = set()
+    width = max((len(row.cells) for row in rows.values()), default=0)
+    for is_paragraph, block in groupby(rows, key=lambda number: rows[number].is_paragraph):
+        block_cells = {number: rows[number].cells for number in block}
+        if is_paragraph:
+            below.update(block_cells)
+            continue
+        has_figures = any(is_figure(cell) for cells in block_cells.values() for cell in cells)
+        top_row = block_cells[min(block_cells)]
+        if has_figures or (len(top_row) == width and not is_signature_row(top_row)):
+            below.clear()  # the table goes on, so these were headings within it
+    return frozenset(below)

@@ -1,7 +1,8 @@
 """Read workbooks (sổ tính) of Excel and LibreOffice: XLSX, XLS, ODS.
 
-The library runs in a process of its own with a cap on memory and time. It allocates the whole
-rectangle of a sheet's cells, so a small file can ask for gigabytes.
+The library (calamine) runs in a process of its own with a cap on memory and time. It allocates the
+whole rectangle of a sheet's cells, so a small file can ask for gigabytes. A "package" is a file in
+a zip-based format, and a "part" is one of its members.
 """
 
 import io
@@ -26,7 +27,7 @@ from ledger.tables.files.limits import (
     MEGABYTE,
     MOST_BYTES,
     MOST_ROWS,
-    Counting,
+    SizeCounter,
     check_rows,
     check_sheets,
     check_unpacked,
@@ -39,19 +40,19 @@ from ledger.tables.files.sheets import (
     SheetMarks,
     SheetRow,
     Sheets,
-    letters,
+    column_letters,
 )
 from ledger.tables.files.word_tables import main_part, read_word
 from ledger.text.unreadable import UnreadableFile
 
-KINDS = both(
+ACCEPTED_FILE_KINDS = both(
     "sổ tính .xlsx, .xls, .ods, bảng trong Word .docx, hoặc văn bản .csv, .txt",
     ".csv, .txt, .xlsx, .xls, .ods, or a table in a .docx",
 )
 MEMORY, SECONDS = 1_500 * MEGABYTE, 60
 """The most address space and processor time for reading one workbook."""
 
-ZIP = b"PK\x03\x04"
+ZIP_SIGNATURE = b"PK\x03\x04"
 """The first bytes of a zip. Its other signatures also occur in an .xls with a theme or drawing."""
 
 _NO_SHEETS = {
@@ -64,7 +65,7 @@ _NO_SHEETS = {
         both("là sổ tính kiểu .xlsb", "This is a binary workbook (.xlsb)."),
         both("mở bằng Excel rồi lưu lại thành .xlsx", "the file, saved from Excel as .xlsx"),
     ),
-    "other": (both("không phải bảng tính", "This is not a workbook."), KINDS),
+    "other": (both("không phải bảng tính", "This is not a workbook."), ACCEPTED_FILE_KINDS),
 }
 _UNBOUNDED = (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
 """Refused methods: no office program uses them, and `zipfile` unpacks them without a limit."""
@@ -88,7 +89,7 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
 
     Raises UnreadableFile if it is damaged, has a password or is too large.
     """
-    if raw.startswith(ZIP) and (document := _checked_package(raw, most_rows)):
+    if raw.startswith(ZIP_SIGNATURE) and (document := _checked_package(raw, most_rows)):
         return read_word(file, raw, document, most_rows)
     process = subprocess.Popen(  # noqa: S603 — runs this program's own interpreter
         [sys.executable, "-I", str(_PROGRAM), str(MEMORY), str(SECONDS)],
@@ -101,7 +102,7 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
         feeding = threading.Thread(target=_feed, args=(process.stdin, raw), daemon=True)
         feeding.start()
         try:
-            sheets = _sheets(file, process.stdout, Counting(most_rows=most_rows))
+            sheets = _sheets(file, process.stdout, SizeCounter(most_rows=most_rows))
         except BaseException:
             process.kill()
             raise
@@ -109,7 +110,7 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
             feeding.join()
     if process.returncode:
         raise _damaged_error()
-    if raw.startswith(ZIP) and _has_unread_merges(raw):
+    if raw.startswith(ZIP_SIGNATURE) and _has_unread_merges(raw):
         says = "ô gộp nhiều dòng của tệp này chỉ tính cho dòng đầu; lưu thành .xlsx để đọc đủ"
         marked_sheets = (
             replace(sheet, marks=sheet.marks._replace(hides_merges=True)) for sheet in sheets.sheets
@@ -120,12 +121,11 @@ def read_workbook(file: str, raw: bytes, most_rows: int = MOST_ROWS) -> Sheets:
 
 def with_comments_marked(sheets: Sheets, raw: bytes) -> Sheets:
     """Mark the sheets of a package that has comments."""
-    if not raw.startswith(ZIP):
+    if not raw.startswith(ZIP_SIGNATURE):
         return sheets
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
-        if not any(map(_COMMENTS.match, package.namelist())) and not _ods_contains(
-            package, _ANNOTATION
-        ):
+        has_comment_part = any(map(_COMMENTS.match, package.namelist()))
+        if not has_comment_part and not _ods_contains(package, _ANNOTATION):
             return sheets
         comments = (*_comments_in(package),)
     marked_sheets = (
@@ -145,7 +145,7 @@ def _comments_in(package: zipfile.ZipFile) -> Iterator[tuple[str, str]]:
 
 
 def _has_unread_merges(raw: bytes) -> bool:
-    """Return whether an .ods may have merged cells, which the library does not report."""
+    """Return whether an .ods has cells merged downwards, which the library does not report."""
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
         return _ods_contains(package, _SPANNED)
 
@@ -200,7 +200,7 @@ def _checked_package(raw: bytes, most_rows: int) -> str | None:
             if not (is_workbook or document):
                 raise UnreadableFile(
                     both("là tệp nén, không phải bảng tính", "This is an archive, not a workbook."),
-                    KINDS,
+                    ACCEPTED_FILE_KINDS,
                 )
             check_unpacked(sum(part.file_size for part in parts))
             _count_ahead(package, document, most_rows)
@@ -229,7 +229,7 @@ def _beginning(package: zipfile.ZipFile, name: str) -> bytes:
         return part.read(MEGABYTE)
 
 
-def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
+def _sheets(file: str, lines: IO[bytes], counting: SizeCounter) -> Sheets:
     """Decode the JSON lines of `calamine_process.py`, whose docstring describes the format."""
     first = lines.readline()
     if not first:
@@ -248,20 +248,20 @@ def _sheets(file: str, lines: IO[bytes], counting: Counting) -> Sheets:
             nth, number, cells = json.loads(line)
         except ValueError:
             raise _damaged_error() from None  # the process ended in the middle of a line
-        if not number:
+        if not number:  # row 0 has what is struck out, hidden or merged in sheet `nth`
             marks[nth] = _marks(rows[nth], *cells)
             continue
         counting.add(len(cells), len(line))
         for column, cell in enumerate(cells):
-            if isinstance(cell, list) and len(cell) > 1:
+            if isinstance(cell, list) and len(cell) > 1:  # a number that is read as shown, rounded
                 cells[column], stored_text, shown_text = cell
-                says = f"ô {letters(column)}{number} lưu {stored_text}, đọc là {shown_text}"
+                says = f"ô {column_letters(column)}{number} lưu {stored_text}, đọc là {shown_text}"
                 rounded_rows[nth].add(number)
                 rounding_notes[nth].append(says.replace(".", ","))
             elif isinstance(cell, dict) and "rounded" in cell:
                 cells[column] = cell["number"]
                 shortened_cells[nth].append(
-                    f"{letters(column)}{number} ({cell['shown']}: {cells[column]:.15g})"
+                    f"{column_letters(column)}{number} ({cell['shown']}: {cells[column]:.15g})"
                 )
         rows[nth].append(SheetRow(number, tuple(map(_cell, cells))))
     sheets = tuple(
@@ -294,18 +294,22 @@ def _marks(rows: list[SheetRow], *marks: list[Any]) -> SheetMarks:
     cells = {row.number: row.cells or () for row in rows}
     numbers, width = [*cells], max(map(len, cells.values()), default=0)
     return SheetMarks(
-        frozenset(
+        struck_rows=frozenset(
             row + 1
             for row, column in struck
             if any(x != "" for x in cells.get(row + 1, ())[column : column + 1])
         ),
-        frozenset(
+        hidden_rows=frozenset(
             number
             for first, last in hidden_rows
             for number in numbers[bisect_left(numbers, first + 1) : bisect_right(numbers, last + 1)]
         ),
-        frozenset(n for first, last in hidden_columns for n in range(first, min(last + 1, width))),
-        tuple(
+        hidden_columns=frozenset(
+            column_index
+            for first, last in hidden_columns
+            for column_index in range(first, min(last + 1, width))
+        ),
+        merged=tuple(
             (column, first + 1, last + 1)
             for (first, column), (last, _) in merged_ranges
             if last > first

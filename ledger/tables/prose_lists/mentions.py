@@ -1,7 +1,8 @@
-"""Find where a text names the ledger's units, in time that is linear in the text.
+"""Find where a text names the ledger's units (organisations), in time linear in the text.
 
-The search is generous, because its result is only shown to a person: «Lê Văn Tám» may mean the
-school of that name.
+From each word, a match grows word by word while it is the beginning of some indexed name. Names
+are compared without accents and with abbreviations expanded. The search is generous, because its
+result is only shown to a person: «Lê Văn Tám» may mean the school of that name.
 """
 
 from collections import defaultdict
@@ -49,17 +50,19 @@ class UnitFinder:
     def __init__(self, units: Mapping[str, str]) -> None:
         """Take names by code."""
         self.units = units
-        self._whole = defaultdict[str, dict[str, str]](dict)
-        self._short = defaultdict[str, dict[str, str]](dict)
+        self._units_by_full_name = defaultdict[str, dict[str, str]](dict)
+        self._units_by_short_name = defaultdict[str, dict[str, str]](dict)
         for code, name, forms in written_forms(units):
             # The proper name is the run of capitalised words at the end, never the first word.
             proper = [*takewhile(lambda word: word[0].isupper(), name.split()[:0:-1])][::-1]
             proper = [word for word in proper if not (word.isupper() and len(word) > 1)]
             for form in {*forms, spelling(" ".join(proper))}:
-                is_whole = form in forms[:3]
+                is_whole = form in forms[:3]  # these keep the kind of unit, such as «Trường»
                 if is_whole or (len(form) > 1 and not form.isdigit()):
-                    (self._whole if is_whole else self._short)[_key(form)][code] = name
-        keys = (key.split() for key in (*self._whole, *self._short))
+                    (self._units_by_full_name if is_whole else self._units_by_short_name)[
+                        _key(form)
+                    ][code] = name
+        keys = (key.split() for key in (*self._units_by_full_name, *self._units_by_short_name))
         self._beginnings = {" ".join(key[:n]) for key in keys for n in range(1, len(key) + 1)}
 
     def unit_of(self, name: str) -> str | None:
@@ -91,7 +94,9 @@ class UnitFinder:
             word = _key(spelling(tokens[last].text))
             if not word or (key := f"{key} {word}".lstrip()) not in self._beginnings:
                 break
-            if units := self._whole.get(key) or self._by_proper_name(key, tokens, first, last):
+            if units := self._units_by_full_name.get(key) or self._by_proper_name(
+                key, tokens, first, last
+            ):
                 text = " ".join(token.text for token in tokens[first : last + 1])
                 exact = unit_named(text, units) if len(units) > 1 else None
                 longest = last, [exact] if exact else [*units]
@@ -100,14 +105,18 @@ class UnitFinder:
     def _by_proper_name(
         self, key: str, tokens: Sequence[Token], first: int, last: int
     ) -> dict[str, str]:
-        """Return the units of a short name, unless it is part of another name or a place's."""
+        """Return code -> name of the units with the short name `key`, such as «Đông».
+
+        Empty if the words have no capital, or are part of a longer name («Hà Đông»). After a word
+        such as «phường» (ward), only units whose name has that word match.
+        """
         before = tokens[first - 1].text if first else ""
         after = tokens[last + 1].text if last + 1 < len(tokens) else ""
         is_part = after.istitle() or (before.istitle() and first == last)
         if is_part or not any(token.text[0].isupper() for token in tokens[first : last + 1]):
             return {}
         units = {}
-        for code, name in self._short.get(key, {}).items():
+        for code, name in self._units_by_short_name.get(key, {}).items():
             is_spelt_alike = first < last or spelling(tokens[last].text) in spelling(name).split()
             if is_spelt_alike and (before.lower() not in _PLACES or before.lower() in name.lower()):
                 units[code] = name

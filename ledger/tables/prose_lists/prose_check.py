@@ -26,16 +26,16 @@ from typing import NamedTuple
 
 from ledger.kernel import patterns as re
 from ledger.tables.faults import printable_excerpt
-from ledger.tables.files.sheets import Listed, Prose, ProseRow
+from ledger.tables.files.sheets import ListKind, Prose, ProseRow
 from ledger.tables.prose_lists.mentions import Token, UnitFinder, UnitMention, tokens_of
 from ledger.tables.prose_lists.prose_clauses import COUNT, DENIED, VALUE_WORDS
 from ledger.tables.prose_lists.prose_names import (
-    LEADING,
+    LEADER_TITLE,
     LOWER,
     PROPER_NAME,
     UPPER,
     is_name,
-    names_in_row,
+    leading_names,
 )
 from ledger.text.names import spelling
 
@@ -53,8 +53,12 @@ _OTHER_BUSINESS = re.compile(
 _ATTENDANCE = re.compile(r"/\d+ thành viên")
 _ON_POINTS = re.compile(r"\b(?:điểm|kiến nghị)\b")
 _EXCEPTION = re.compile(r"\b(?:nếu|trừ(?! \d| điểm)|thay (?:cho|vì)|riêng|lần lượt)\b")
-_OTHER_HEAD = re.compile(rf"(?i)(?=.*{LEADING}).*\b(?:không làm|thôi|thay|luân phiên|năm trước)\b")
-_AFTER_NEW_NAME = re.compile(rf"(?i)$| ?[,;.(:]| và | (?:[-–] |làm? )?(?:{LEADING}|phó|thành viên)")
+_OTHER_HEAD = re.compile(
+    rf"(?i)(?=.*{LEADER_TITLE}).*\b(?:không làm|thôi|thay|luân phiên|năm trước)\b"
+)
+_AFTER_NEW_NAME = re.compile(
+    rf"(?i)$| ?[,;.(:]| và | (?:[-–] |làm? )?(?:{LEADER_TITLE}|phó|thành viên)"
+)
 _ASIDE = re.compile(r"\([^()]*\)")
 _BETWEEN = re.compile(r" ?(?:[,;]|[,;]? và) (?:tập thể |đơn vị )?")
 _GOES_ON = re.compile(
@@ -69,7 +73,7 @@ _MOST_TRIES = 50
 class OfferedName(NamedTuple):
     """A name for which a person can choose a value. `row` is None if it was only mentioned.
 
-    `clause` is the nearest sentence that gives something, and `values` has what may be meant there.
+    `clause` is the nearest text that states a value, and `values` are the values to choose from.
     """
 
     name: str
@@ -106,7 +110,7 @@ class _Sentence:
 
 
 def check_prose(
-    prose: Prose, subject: Listed, units: Mapping[str, str]
+    prose: Prose, subject: ListKind, units: Mapping[str, str]
 ) -> tuple[list[str], list[OfferedName]]:
     """Return the doubts about a document's rows, and its names; `units` has names by code."""
     finder = UnitFinder(units)
@@ -127,25 +131,24 @@ def check_prose(
     )
 
     # A value without rows may refer to names anywhere, as «phê bình các đơn vị nêu trên» does.
-    loose = [*_without_rows(sentences)]
-    # An unread sentence may take a row back, or have a misspelt unit's name.
-    suspects = [
-        sentence
-        for sentence in loose
-        if (DENIED if sentence.mentions else PROPER_NAME).search(sentence.text)
-    ]
+    rowless_sentences = [*_without_rows(sentences)]
+    suspects = [*filter(_may_revoke_or_misspell, rowless_sentences)]
     suspects += filter(_may_change_list, sentences)
     doubts += (
         f"có thể chưa đọc hết câu «{printable_excerpt(sentence.text)}»" for sentence in suspects
     )
-    unread = _unread_units(sentences, prose, subject, finder)
-    if names := [units[code] for code, source in unread if source.is_operative or loose]:
-        doubts.append(f"văn bản còn nêu {', '.join(dict.fromkeys(names))}")
+    unread_names = [
+        units[code]
+        for code, sentence in _unread_units(sentences, prose, subject, finder)
+        if sentence.is_operative or rowless_sentences
+    ]
+    if unread_names:  # "the document also names …"
+        doubts.append(f"văn bản còn nêu {', '.join(dict.fromkeys(unread_names))}")
     return [*dict.fromkeys(doubts)], _offered_names(sentences, subject, finder)
 
 
 def _sentences(
-    prose: Prose, subject: Listed, finder: UnitFinder
+    prose: Prose, subject: ListKind, finder: UnitFinder
 ) -> tuple[list[_Sentence], set[ProseRow]]:
     """Split the text into sentences; also return the rows not found in their paragraphs."""
     rows = defaultdict[int, list[ProseRow]](list)
@@ -179,31 +182,39 @@ def _sentences(
     return sentences, unplaced_rows
 
 
+# An item of a list may omit the first words of its row's name. So names are matched backwards from
+# their last word, searching first after the previous row's match (`cursor`), and then before it.
 def _locate_rows(
     rows: Sequence[ProseRow], tokens: Sequence[Token]
 ) -> Iterator[tuple[ProseRow, tuple[int, int] | None]]:
     """Yield each row with the span of its name, or None; in a list, the name's end is enough."""
-    words, places = [token.text.lower() for token in tokens], defaultdict[str, list[int]](list)
+    words = [token.text.lower() for token in tokens]
+    indexes_by_word = defaultdict[str, list[int]](list)
     for index, word in enumerate(words):
-        places[word] += [index] if index or not word.isdigit() else []  # not the number of an item
+        if index or not word.isdigit():  # not the number of an item
+            indexes_by_word[word].append(index)
     cursor = 0
     for row in rows:
         name, span = [token.text.lower() for token in tokens_of(row.name)], None
-        ends = places[name[-1]] if name else []
+        ends = indexes_by_word[name[-1]] if name else []
         later = bisect_left(ends, cursor)
         for last in (*ends[later : later + _MOST_TRIES], *ends[: min(later, _MOST_TRIES)]):
-            size = 1
-            while size < len(name) and size <= last and words[last - size] == name[-size - 1]:
-                size += 1
-            is_item = size > last or words[last - size] in _BEFORE_NAME
+            matched_words = 1
+            while (
+                matched_words < len(name)
+                and matched_words <= last
+                and words[last - matched_words] == name[-matched_words - 1]
+            ):
+                matched_words += 1
+            is_item = matched_words > last or words[last - matched_words] in _BEFORE_NAME
             runs_on = any(token.text.istitle() for token in tokens[last + 1 : last + 2])
-            if size == len(name) or (is_item and not runs_on):
-                span, cursor = (tokens[last - size + 1].start, tokens[last].end), last + 1
+            if matched_words == len(name) or (is_item and not runs_on):
+                span, cursor = (tokens[last - matched_words + 1].start, tokens[last].end), last + 1
                 break
         yield row, span
 
 
-def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, subject: Listed) -> None:
+def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, subject: ListKind) -> None:
     """Mark the preamble, the recipients and sentences on other business as not operative."""
     articles = (number for number, text in prose.paragraphs.items() if _ARTICLE.match(text))
     first_article, has_begun, is_recipient = next(articles, 0), False, False
@@ -214,14 +225,14 @@ def _mark_operative(sentences: Sequence[_Sentence], prose: Prose, subject: Liste
         if (is_cited or is_title) and not sentence.rows:
             sentence.values = []
         is_recipient = text.startswith("Nơi nhận") or (is_recipient and text.startswith("-"))
-        speaks = bool(sentence.rows or sentence.values)
-        has_begun |= speaks
+        has_row_or_value = bool(sentence.rows or sentence.values)
+        has_begun |= has_row_or_value
         # Reprimands begin with an account of the facts, and conclusions with disputed points.
         is_account = subject == "reprimands" and not _MARKER.match(text[:20])
         is_account |= subject == "proposals" and bool(_ON_POINTS.search(sentence.text))
         is_preamble = not has_begun and (is_cited or is_title or is_account)
         is_other = is_preamble or is_recipient or _OTHER_BUSINESS.search(sentence.text)
-        sentence.is_operative = speaks or not is_other
+        sentence.is_operative = has_row_or_value or not is_other
 
 
 def _is_same(value: str, other: str) -> bool:
@@ -237,11 +248,17 @@ def _without_rows(sentences: Sequence[_Sentence]) -> Iterator[_Sentence]:
         row_values = {entry.row.value for entry in sentence.rows} or {row.value for row in below}
         spelt = {spelling(value) for value in row_values}
         stated_values = (v.text for v in sentence.values if spelling(v.text) not in spelt)
-        if not all(any(_is_same(text, value) for value in row_values) for text in stated_values):
+        is_covered = all(any(_is_same(text, v) for v in row_values) for text in stated_values)
+        is_alone = sentence.values and not sentence.rows and sentence.text.rstrip().endswith(".")
+        if not is_covered or (is_alone and not COUNT.search(sentence.text)):
             yield sentence
-        elif sentence.values and not sentence.rows and sentence.text.rstrip().endswith("."):
-            yield from () if COUNT.search(sentence.text) else [sentence]
         below = [entry.row for entry in sentence.rows[:1]] or below
+
+
+def _may_revoke_or_misspell(sentence: _Sentence) -> bool:
+    """Return whether a sentence denies something of a known unit, or has only unknown names."""
+    pattern = DENIED if sentence.mentions else PROPER_NAME
+    return bool(pattern.search(sentence.text))
 
 
 def _may_change_list(sentence: _Sentence) -> bool:
@@ -249,12 +266,12 @@ def _may_change_list(sentence: _Sentence) -> bool:
     if sentence.rows or not sentence.is_operative:
         return False
     text = _MARKER.sub("", sentence.text, 1) if _MARKER.match(sentence.text) else ""
-    is_item = is_name(text) and not names_in_row(text).tail and not sentence.mentions
+    is_item = is_name(text) and not leading_names(text).tail and not sentence.mentions
     return is_item or bool(_OTHER_HEAD.match(sentence.text))
 
 
 def _unread_units(
-    sentences: Sequence[_Sentence], prose: Prose, subject: Listed, finder: UnitFinder
+    sentences: Sequence[_Sentence], prose: Prose, subject: ListKind, finder: UnitFinder
 ) -> Iterator[tuple[str, _Sentence]]:
     """Yield the code of each unit that a sentence names without giving it a row."""
     values_by_unit = defaultdict[str | None, list[str]](list)
@@ -266,7 +283,7 @@ def _unread_units(
         may_repeat = subject in {"units", "reprimands"} or not sentence.is_operative
         for start, end, codes in sentence.mentions:
             unit_values = [value for code in codes for value in values_by_unit[code]]
-            is_item = len(sentence.text) - (end - start) <= len("100. UBND ;")
+            is_item = len(sentence.text) - (end - start) <= len("100. UBND ;")  # just the name
             is_same = all(
                 any(_is_same(token.text, value) for value in unit_values)
                 for token in sentence.values
@@ -277,9 +294,9 @@ def _unread_units(
 
 
 def _offered_names(
-    sentences: Sequence[_Sentence], subject: Listed, finder: UnitFinder
+    sentences: Sequence[_Sentence], subject: ListKind, finder: UnitFinder
 ) -> list[OfferedName]:
-    """Return the rows' names and the known units, and a blank name for each value of the text."""
+    """Return the names that a person can tick: rows, mentioned units, and a blank per value."""
     offers: list[OfferedName] = []
     seen_keys = {entry.unit for s in sentences for entry in s.rows}
     clause = ""
@@ -323,22 +340,29 @@ def _wrong_counts(sentences: Sequence[_Sentence], prose: Prose) -> Iterator[str]
     """Yield a doubt for each stated count, such as «03 đơn vị», that the rows do not match."""
     total = sum(not row.is_person for row in prose.rows)
     by_value = Counter(row.value for row in prose.rows if not row.is_person)
+    # A count often introduces the list under it, so walk upwards. `below` counts the rows passed
+    # since the last sentence that stated a value; `value_below` is the nearest row's value.
     below, value_below, doubts = 0, "", list[str]()
     for sentence in reversed(sentences):
         row_count = len(sentence.rows)
         is_list = sentence.rows or sentence.values or sentence.text.endswith(":")
         matches = [*COUNT.finditer(sentence.text)] if is_list and sentence.is_operative else []
         matches = [match for match in matches if not _ATTENDANCE.search(match[0])]
-        first, *rest = counts = [int(match[1]) for match in matches] or [0]
+        counts = [int(match[1]) for match in matches] or [0]
+        first, *subcounts = counts
         if row_count:
-            is_whole = len(rest) > 1 and sum(rest) == row_count and first in {row_count, total}
-            fits = sum(counts) in {row_count, row_count + below} or is_whole
+            # As in «05 đơn vị, gồm 02 trường và 03 thôn» (5 units: 2 schools and 3 villages).
+            is_broken_down = len(subcounts) > 1 and sum(subcounts) == row_count
+            counts_own_rows = is_broken_down and first in {row_count, total}
+            fits = sum(counts) in {row_count, row_count + below} or counts_own_rows
         else:
-            fits = first in {0, below} or sum(counts) == below
-            fits |= not below and first in {total, by_value[value_below]}
-            fits |= not sentence.values and first == total
+            counts_list_below = first in {0, below} or sum(counts) == below
+            counts_later_lists = not below and first in {total, by_value[value_below]}
+            counts_all_rows = not sentence.values and first == total
+            fits = counts_list_below or counts_later_lists or counts_all_rows
         if matches and not fits:
             stated_counts = ", ".join(f"«{match[0]}»" for match in matches)
+            # "The document says …, but … were read."
             doubts.append(f"văn bản ghi {stated_counts}, đọc được {row_count or below}")
         below = 0 if sentence.values else below + row_count
         value_below = sentence.rows[0].row.value if row_count else value_below
@@ -354,7 +378,7 @@ def _has_second_name(sentence: _Sentence) -> bool:
 
 
 def _gives_one_thing(sentence: _Sentence) -> bool:
-    """Return whether the rows between two semicolons have the only value that is stated there."""
+    """Return whether each part between semicolons states only its rows' value, unconditionally."""
     ends = [sentence.start + mark.start() for mark in re.finditer(";", sentence.text)]
     values_by_part = defaultdict[int, set[str]](set)
     for value in sentence.values:
@@ -372,7 +396,7 @@ def _gives_one_thing(sentence: _Sentence) -> bool:
     )
 
 
-def _has_whole_names(sentence: _Sentence, subject: Listed) -> bool:
+def _has_whole_names(sentence: _Sentence, subject: ListKind) -> bool:
     """Return whether each name that the ledger lacks is one name, written out in full."""
     previous_kind = ""
     for start, end, row, unit in sentence.rows:
@@ -398,20 +422,23 @@ def _is_plain(sentence: _Sentence) -> bool:
     before = sentence.part(sentence.start, rows[0].start) if rows else ""
     if before.count("(") > before.count(")"):
         return False
-    marks, joint = set[str](), ""
+    # Both are about the current run of rows with one value.
+    separators, last_separator = set[str](), ""
     for next_index, entry in enumerate(rows, 1):
         following = rows[next_index] if next_index < len(rows) else None
         gap = _ASIDE.sub("", sentence.part(entry.end, following.start if following else end))
-        gap = " ".join(f"|{gap}|".split())[1:-1]
+        gap = " ".join(f"|{gap}|".split())[1:-1]  # collapse spaces, but keep one at either end
         if following and following.row.value == entry.row.value:
-            marks.add(joint := gap.strip())
-            may_own_it = joint == "," and following.unit and not entry.unit
-            if may_own_it or {",", ";"} <= marks or not _BETWEEN.fullmatch(gap):
+            last_separator = gap.strip()
+            separators.add(last_separator)
+            # In «unknown name, known unit», the unit may be the parent of the first name.
+            may_be_parent = last_separator == "," and following.unit and not entry.unit
+            if may_be_parent or {",", ";"} <= separators or not _BETWEEN.fullmatch(gap):
                 return False
             continue
         # After a bare comma the last name may be the subject of a new clause.
-        is_subject = joint == "," and not _OF_ALL.match(gap)
+        is_subject = last_separator == "," and not _OF_ALL.match(gap)
         if is_subject or (not following and _GOES_ON.match(gap)):
             return False
-        marks, joint = set(), ""
+        separators, last_separator = set(), ""
     return True

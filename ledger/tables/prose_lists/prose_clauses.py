@@ -1,16 +1,19 @@
 """Parse Vietnamese clauses that put units in a cluster, or rate, reward or reprimand them.
 
 Example: «Tặng Giấy khen cho Thôn A» gives the value «Giấy khen» to «Thôn A». The parsers return
-a `Given`, or None if the clause gives nothing of their kind.
+a `ParsedClause`, or None if the clause gives nothing of their kind. Each finds the words of the
+value with a pattern, rejects negated or hypothetical clauses, and looks for the recipients in the
+verb's object, after a colon or «gồm» ("consisting of"), or in the subject.
 """
 
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from ledger.kernel import patterns as re
-from ledger.tables.files.sheets import Listed
-from ledger.tables.prose_lists.prose_names import LEADING, is_name, shared_kind
+from ledger.tables.files.sheets import ListKind
+from ledger.tables.prose_lists.prose_names import LEADER_TITLE, is_name, shared_kind
 
+# A number of units, such as «03 tập thể».
 COUNT = re.compile(
     r"(?i)(?<![\d/.,])(?<!số )(?<!năm )(\d{1,3})(?:/\d+)?(?: \(\w+(?: \w+)?\))? (?:đơn vị|tập thể"
     r"|thành viên|chi bộ|đảng bộ|tổ chức|trường|thôn|tổ dân phố|xã|phường|cơ quan)"
@@ -20,11 +23,11 @@ _FOLLOW = re.compile(r"(?i):|\b(?:bao )?gồm(?: có)?\b(?!.*:)|\b(?:sau đây|c
 _BRACKETS = re.compile(r" ?\((?!cơ sở|phân hiệu)[^()]*\)")
 
 
-class Given(NamedTuple):
-    """What a clause gives (`value`), and the part of it that may name the recipients (`whom`)."""
+class ParsedClause(NamedTuple):
+    """What a clause gives (`value`), and the part of the clause that may name the `recipients`."""
 
     value: str
-    whom: str
+    recipients: str
 
 
 def _object(text: str) -> str:
@@ -37,10 +40,14 @@ def _object(text: str) -> str:
 
 def _after_introduction(text: str) -> str:
     """Return what follows the colon or the «gồm» of a clause, if that is not only a count."""
-    rest = [*_FOLLOW.split(text, maxsplit=1), ""][1].strip()
+    rest = _text_after(_FOLLOW, text).strip()
     if re.match(r"\d+(?:/\d+)?(?:,? (?:chiếm|đạt|tỷ lệ)|$)", rest) or COUNT.match(rest):
         return _after_introduction(rest)
     return rest
+
+
+def _text_after(separator: re.Pattern[str], text: str) -> str:
+    return text[match.end() :] if (match := separator.search(text)) else ""
 
 
 def _subject(text: str) -> str:
@@ -48,26 +55,30 @@ def _subject(text: str) -> str:
     return text.rstrip(" -–,") if is_name(text) else ""
 
 
+# «Thành lập Cụm 1 gồm …»: group 1 is the cluster's name, and group 2 introduces its members.
 _CLUSTER = re.compile(
     r"(?:(?i:.*\b(?:lập|kiện toàn)) )?((?i:cụm|khối)(?! (?:trưởng|phó)) .+?)"
     r"(?: (?:thuộc|trên địa bàn|năm (?:học )?20\d\d)[^,:(]*?)?"
     r"(,? (?:bao gồm|gồm|có \d|với \d|như sau).*|:.*| ?\(.*|$)"
 )
+# A head's (trưởng) or deputy's (phó) title, with the words that link it to its holders: `after`
+# in «A làm khối trưởng», where it comes after the names, and `before` in «khối trưởng: A».
 _LEAD = re.compile(
     r"(?i)(?P<after>(?:\blàm|\blà|vai trò|nhiệm vụ|đảm nhiệm|[-–(:,])(?: đơn vị)? ?)?"
-    rf"(?P<title>(?:phó )?{LEADING})(?P<before>(?: năm(?: học)? [\d –-]+| của \w+)?(?: ?:| là))?"
+    rf"(?P<title>(?:phó )?{LEADER_TITLE})"
+    r"(?P<before>(?: năm(?: học)? [\d –-]+| của \w+)?(?: ?:| là))?"
 )
 _LEADERS_NAMES = 400
 """How many characters may name the holders of one title."""
 
 
-def cluster_in(clause: str) -> Given | None:
+def cluster_in(clause: str) -> ParsedClause | None:
     """Return the cluster that a clause forms, or is the heading of."""
     match = _CLUSTER.fullmatch(clause)
     if not match or re.search(r" (?:có|chịu|được|do|là|phải|tổ chức|hoạt động) ", f"{match[1]} "):
         return None
     is_described = re.fullmatch(r"(?i): ?(?:các|khối|cụm) [^:,]*", match[2])
-    return Given(
+    return ParsedClause(
         match[1][0].upper() + match[1][1:], "" if is_described else _after_introduction(match[2])
     )
 
@@ -85,28 +96,39 @@ def leaders_in(
     for index, title in enumerate(titles):
         lead = "Phó" if "phó" in title["title"].lower() else "Trưởng"
         if title["before"]:
-            after = clause[title.end() : titles[index + 1].start() if titles[index + 1 :] else None]
-            yield members_in(re.split(r"(?i)thành viên|gồm", after)[0]), lead
+            end = titles[index + 1].start() if index + 1 < len(titles) else len(clause)
+            # Ordinary members follow «thành viên» (members) or «gồm».
+            holders = re.split(r"(?i)thành viên|gồm", clause[title.end() : end])[0]
+            yield members_in(holders), lead
         elif title["after"]:
-            before = clause[titles[index - 1].end() if index else 0 : title.start()]
-            before = re.split(r":(?=.)|\bdo ", before)[-1]
+            start = titles[index - 1].end() if index else 0
+            names = re.split(r":(?=.)|\bdo ", clause[start : title.start()])[-1]
             # Of names in a row only the last has the title, but «A và B làm khối phó» are two.
-            cuts = (
-                () if lead == "Phó" and title["after"][0] == "l" else re.finditer(", | và ", before)
-            )
-            starts = [0, *(cut.end() for cut in cuts)][::-1]
-            member_sets = (members_in(before[start : start + _LEADERS_NAMES]) for start in starts)
-            yield next(filter(None, member_sets), set()), lead
+            is_shared = lead == "Phó" and title["after"].startswith("l")  # «làm» or «là»
+            yield _title_holders(names, members_in, is_shared=is_shared), lead
 
 
+def _title_holders(
+    names: str, members_in: Callable[[str], set[str]], *, is_shared: bool
+) -> set[str]:
+    """Return the last member in `names`, or all of them if they share the title."""
+    separators = () if is_shared else re.finditer(", | và ", names)
+    for start in reversed([0, *(separator.end() for separator in separators)]):
+        if members := members_in(names[start : start + _LEADERS_NAMES]):
+            return members
+    return set()
+
+
+# A rating of how well the tasks were completed, in full or abbreviated.
 LEVEL = re.compile(
     r"(?i)(?:không )?hoàn thành (?:(?:xuất sắc|tốt)(?: nhiệm vụ)?|nhiệm vụ)|\bK?HT(?:XS|T)?NV\b"
 )
+_BEFORE_RATED = re.compile(r" (?:đối với|cho|là) ")  # "for", "to", "are"
 _NOT_THE_RATING = re.compile(r"(?i)\b(?:tự (?:xếp|nhận|đánh)|năm trước|phấn đấu|đảng viên)")
 _RATES = re.compile(r"(?i)^.*\b(?:công nhận|xếp loại(?: chất lượng)?) (?=(?:chi|đảng) bộ)")
 
 
-def rating_in(clause: str) -> Given | None:
+def rating_in(clause: str) -> ParsedClause | None:
     """Return the single rating that a clause gives; not a self-rating or an earlier one."""
     bare = _BRACKETS.sub("", clause)
     levels = [*LEVEL.finditer(bare)]
@@ -115,10 +137,11 @@ def rating_in(clause: str) -> Given | None:
     before, after = _RATES.sub("", bare[: levels[0].start()]), bare[levels[0].end() :]
     if DENIED.search(before) or re.search(r"\b(?:để|cần|nếu)\b", before):
         return None
-    whom = [*re.split(r" (?:đối với|cho|là) ", after, maxsplit=1), ""][1]
+    whom = _text_after(_BEFORE_RATED, after)
+    # The subject may be the party committee that gives the rating, not the body that gets it.
     is_rater = re.match(r"(?i)đảng (?:ủy|uỷ)|ban thường vụ|(?:chi|đảng) bộ ?$", before)
     names = _object(whom) or _after_introduction(after) or ("" if is_rater else _subject(before))
-    return Given(levels[0][0].capitalize(), names)
+    return ParsedClause(levels[0][0].capitalize(), names)
 
 
 _AWARD = (
@@ -127,7 +150,7 @@ _AWARD = (
 _AWARD_WORDS = re.compile(
     r"(?i)cờ thi đua|(?:bằng|giấy) khen|huân chương|tập thể lao động(?: tiên tiến| xuất sắc)?"
 )
-VALUE_WORDS: dict[Listed, re.Pattern[str]] = {
+VALUE_WORDS: dict[ListKind, re.Pattern[str]] = {
     "units": re.compile(r"(?i)\b(?:cụm|khối) (?!trưởng|phó)[^.,;:(]{1,80}?(?=,? (?:bao )?gồm|:)"),
     "ratings": LEVEL,
     "awards": _AWARD_WORDS,
@@ -141,6 +164,7 @@ _GRANT = re.compile(
     r"(?: năm (?:học )?20\d\d[\d –-]*?)?(?:,? (?:kèm theo|và tiền)[^:]*?)?"
     r"(?:,? (?:cho|đối với)\b(?P<whom>.*)|(?P<rest>(?::|,? gồm| vì | do ).*)|$)"
 )
+# What may precede an award that is granted or proposed; `giver` is who is asked to grant it.
 _GIVES = re.compile(
     r"(?i)(?:nay |(?P<by>.*)\b(?:đề nghị|trình) (?P<giver>.*?),? ?"
     r"|(?P<agrees>.*)\b(?:thống nhất|nhất trí|quyết định) "
@@ -151,7 +175,7 @@ _GIVES = re.compile(
 _OF_OTHERS = re.compile(r"(?i)\b(?:cụm|khối|kiến nghị|ý kiến|đã)\b")
 
 
-def award_in(clause: str) -> Given | None:
+def award_in(clause: str) -> ParsedClause | None:
     """Return the award that a clause grants or proposes, with the issuer that is asked for it."""
     grant = _GRANT.fullmatch(_BRACKETS.sub("", clause))
     if not grant or DENIED.search(grant["before"] + grant["award"]):
@@ -163,13 +187,13 @@ def award_in(clause: str) -> Given | None:
     giver_suffix = (
         f" của {gives['giver']}" if gives["giver"] and not (is_title or " của " in award) else ""
     )
-    return Given(
+    return ParsedClause(
         award + giver_suffix,
         _object(grant["whom"] or "") or _after_introduction(grant["rest"] or ""),
     )
 
 
-def conclusion_in(clause: str) -> Given | None:
+def conclusion_in(clause: str) -> ParsedClause | None:
     """Return the award that the council itself proposes, ignoring what others asked for."""
     grant = _GRANT.fullmatch(clause)
     return None if grant and _OF_OTHERS.search(grant["before"]) else award_in(clause)
@@ -178,6 +202,7 @@ def conclusion_in(clause: str) -> Given | None:
 BLAME = r"(?i:(?:phê bình|nhắc nhở)(?:(?:,| và) (?:phê bình|nhắc nhở))?)"
 _NOT_NOW = r"\b(?:nếu|trường hợp|mặc dù|(?:đã|sẽ|từng)(?: \w+,?){0,6} (?:phê bình|nhắc nhở))\b"
 BLAMES = re.compile(rf"(?i)^(?!.*{_NOT_NOW}).*{BLAME}")
+# The active form: «[đối với <about>,] [issuer] phê bình <whom>». `_IS_BLAMED` is the passive.
 _BLAMING = re.compile(
     r"(?i)(?:đối với (?P<about>.+?)[:,] (?:.*(?:,| nên) )?|(?P<before>.*)[,:] )?"
     r"(?:(?:chủ tịch|ubnd|(?:ủy|uỷ) ban|giám đốc|ban|sở|phòng|thường trực|đảng (?:ủy|uỷ))\b"
@@ -188,13 +213,17 @@ _BLAMING = re.compile(
 _IS_BLAMED = re.compile(rf"(.+?)(?<! không) bị (?:nghiêm khắc )?({BLAME}).*")
 
 
-def reprimand_in(clause: str) -> Given | None:
+def reprimand_in(clause: str) -> ParsedClause | None:
     """Return the reprimand that a clause gives; not one that it recalls, or threatens."""
     passive = _IS_BLAMED.fullmatch(clause)
     active = _BLAMING.fullmatch(clause)
     if passive and BLAMES.match(clause[: passive.end(2)]) and (is_name(clause) or ":" in clause):
-        return Given(passive[2].capitalize(), _subject(passive[1]) or _after_introduction(clause))
+        return ParsedClause(
+            passive[2].capitalize(), _subject(passive[1]) or _after_introduction(clause)
+        )
     if not active or not BLAMES.match(clause[: active.end("kind")]):
         return None
     item = active["before"] if ":" in clause and is_name(active["before"] or "") else ""
-    return Given(active["kind"].capitalize(), active["about"] or _object(active["whom"]) or item)
+    return ParsedClause(
+        active["kind"].capitalize(), active["about"] or _object(active["whom"]) or item
+    )

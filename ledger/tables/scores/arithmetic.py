@@ -10,12 +10,12 @@ from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
-from ledger.tables.candidates import FileReading, choose
+from ledger.tables.choice_questions import FileReading, choose
 from ledger.tables.faults import FileFault
-from ledger.tables.files.sheets import letters
+from ledger.tables.files.sheets import column_letters
 from ledger.tables.grids import plain_figure
 
-AS_WRITTEN = "giu"
+KEEP_AS_WRITTEN = "giu"
 _MOST_QUESTIONS = 20
 
 
@@ -32,14 +32,14 @@ class Summand(NamedTuple):
 
 
 class Equation(NamedTuple):
-    """Terms that should add up to a printed sum or to the scale. `excess` is 0 if they do."""
+    """Terms that should add up to a printed sum or the maximum total, and their `excess`."""
 
     terms: Sequence[Summand]
     printed: Summand | None
     excess: Decimal
     says: str
 
-    def mends(self) -> Iterator[tuple[Summand, Decimal]]:
+    def possible_fixes(self) -> Iterator[tuple[Summand, Decimal]]:
         """Yield each cell with the value that it would need for the equation to hold."""
         if self.printed:
             yield self.printed, self.printed.value + self.printed.sign * self.excess
@@ -56,7 +56,10 @@ def ask_about_sums(reading: FileReading, equations: Sequence[Equation]) -> None:
     if not failing or reading.answers.preview is None:
         return
     sound_sums = Counter(
-        term for equation in equations if not equation.excess for term, _ in equation.mends()
+        term
+        for equation in equations
+        if not equation.excess
+        for term, _ in equation.possible_fixes()
     )
     sums_by_fix: dict[tuple[Summand, Decimal], list[Equation]] = defaultdict(list)
 
@@ -72,47 +75,48 @@ def ask_about_sums(reading: FileReading, equations: Sequence[Equation]) -> None:
     for _ in range(_MOST_QUESTIONS):
         sums_by_fix.clear()
         for equation in failing:
-            for fix in equation.mends():
+            for fix in equation.possible_fixes():
                 sums_by_fix[fix].append(equation)
         if not sums_by_fix:
             return
         best, *others = sorted(sums_by_fix, key=likelihood, reverse=True)
-        (term, right), explained_sums = best, sums_by_fix[best]
+        term, right = best
+        explained_sums = sums_by_fix[best]
         rivals = [
             other
             for other in others
             if sums_by_fix[other] == explained_sums and likelihood(other) == likelihood(best)
         ]
-        fits, mends, *signs = likelihood(best)
-        is_clear = (
-            fits
-            and not rivals
-            and (mends > 1 or (mends == 1 and (any(signs) or explained_sums[0].printed)))
-        )
+        is_in_range, net_sums_fixed, was_out_of_range, is_typo = likelihood(best)
+        has_hint = was_out_of_range or is_typo or explained_sums[0].printed
+        is_likely = net_sums_fixed > 1 or (net_sums_fixed == 1 and has_hint)
+        is_clear = is_in_range and not rivals and is_likely
         _ask(reading, term, right if is_clear else None, explained_sums[0].says)
         failing = [equation for equation in failing if equation not in explained_sums]
 
 
-def likelier(ways: Sequence[Equation], others: Sequence[Equation]) -> Equation:
+def likeliest_equation(ways: Sequence[Equation], others: Sequence[Equation]) -> Equation:
     """Pick the best of several readings of one sum: one that holds, or that one cell explains.
 
     A correction that also fixes one of `others` counts for more than a likely typo.
     """
-    mends = {mend for equation in others if equation.excess for mend in equation.mends()}
+    other_fixes = {
+        fix for equation in others if equation.excess for fix in equation.possible_fixes()
+    }
     return max(
         ways,
         key=lambda way: (
             not way.excess,
-            not mends.isdisjoint(way.mends()),
-            any(right > 0 and _is_typo(term.value, right) for term, right in way.mends()),
+            not other_fixes.isdisjoint(way.possible_fixes()),
+            any(right > 0 and _is_typo(term.value, right) for term, right in way.possible_fixes()),
         ),
     )
 
 
 def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) -> None:
     """Ask about a suspect cell, offering `right` as its correction if there is a clear one."""
-    cell, figure = f"{letters(term.column)}{term.row}", plain_figure(term.value)
-    candidates = {AS_WRITTEN: "Giữ nguyên; sổ tính theo từng dòng"}
+    cell, figure = f"{column_letters(term.column)}{term.row}", plain_figure(term.value)
+    candidates = {KEEP_AS_WRITTEN: "Giữ nguyên; sổ tính theo từng dòng"}
     asks = f"{says[0].upper()}{says[1:]}. "
     if right is None:
         asks += f"Sai ở ô {cell} hay ở một dòng khác? Bấm vào ô sai để sửa."
@@ -131,7 +135,7 @@ def _ask(reading: FileReading, term: Summand, right: Decimal | None, says: str) 
 
 
 def _is_typo(figure: Decimal, right: Decimal) -> bool:
-    """Return whether a digit was added or dropped, digits were swapped, or the comma moved."""
+    """Return whether a digit was added or dropped, or digits or the decimal comma moved."""
     short, long = sorted(
         (plain_figure(abs(number)).replace(",", "") for number in (figure, right)), key=len
     )

@@ -14,19 +14,21 @@ from ledger.tables.answers import Answers
 from ledger.tables.cells import a_measurement, bare_maximum
 from ledger.tables.files.sheets import Cell
 
-DIFFERS = "các dòng cộng lại là"
-"""A phrase in every remark on a wrong printed sum; `is_doubt` searches for it."""
+WRONG_SUM_PHRASE = "các dòng cộng lại là"
+"""A phrase in every remark on a wrong printed sum; `is_warning` searches for it."""
 LOOK_AGAIN = "hãy xem lại"
 """«Please check»: the phrase that marks any other remark as a warning."""
 _OUT_OF = re.compile(r"/\s*[0-9][^/]*$")
 
 
 @lru_cache(maxsize=4096, typed=True)
-def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
+def parse_figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
     """Parse a number for comparing only; None if it is not one. `decimal` is the decimal mark.
 
-    >>> figure("1.020"), figure("98/100"), figure("#REF!"), figure("8 điểm/giải 6 điểm/giải")
-    (Decimal('1020.00'), Decimal('98.00'), None, None)
+    >>> parse_figure("1.020"), parse_figure("98/100")
+    (Decimal('1020.00'), Decimal('98.00'))
+    >>> parse_figure("#REF!"), parse_figure("8 điểm/giải 6 điểm/giải")
+    (None, None)
     """
     cell = bare_maximum(cell)
     bare_cell = _OUT_OF.sub("", cell).strip() if isinstance(cell, str) else cell
@@ -36,18 +38,22 @@ def figure(cell: Cell, decimal: str | None = None) -> Decimal | None:
         return None
 
 
-def on_line(sheet: str, line: int, says: str) -> str:
-    """Return a remark with its place."""
+def remark_on_line(sheet: str, line: int, says: str) -> str:
+    """Return the remark `says`, prefixed with its sheet and row number."""
     return f"trang «{sheet}», dòng {line}: {says}" if sheet else f"dòng {line}: {says}"
 
 
-def differs(sheet: str, line: int, label: str, printed_sum: Decimal, actual_sum: Decimal) -> str:
+def wrong_sum_warning(
+    sheet: str, line: int, label: str, printed_sum: Decimal, actual_sum: Decimal
+) -> str:
     """Return the warning that a printed sum differs from the sum of its rows."""
-    says = on_line(sheet, line, f"{label} in {viet(printed_sum)}, {DIFFERS} {viet(actual_sum)}")
+    says = remark_on_line(
+        sheet, line, f"{label} in {viet(printed_sum)}, {WRONG_SUM_PHRASE} {viet(actual_sum)}"
+    )
     row = f"Sheet «{sheet}», row {line}" if sheet else f"Row {line}"
     return both(says, f"{row} has the sum {printed_sum}, but its rows add up to {actual_sum}.")
 
 
-def is_doubt(remark: str) -> bool:
+def is_warning(remark: str) -> bool:
     """Return whether a remark is a warning, which pages show apart from the others."""
-    return DIFFERS in remark or LOOK_AGAIN in remark
+    return WRONG_SUM_PHRASE in remark or LOOK_AGAIN in remark

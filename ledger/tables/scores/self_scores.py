@@ -3,30 +3,30 @@
 from collections.abc import Mapping, Sequence
 
 from ledger.tables.cells import a_code, a_criterion, a_day, a_score, a_text, an_achieved_result
-from ledger.tables.file_table import Column, Layout, spare
+from ledger.tables.file_table import Column, Layout, optional_column
 
-MAXIMUM = (
+MAXIMUM_HEADINGS = (
     "Điểm tối đa", "Điểm chuẩn", "Thang điểm", "Tối đa", "Chuẩn", "Điểm quy định", "Khung điểm",
     "Mức điểm", "Thang điểm tối đa",
 )  # fmt: skip
-POINTS = (
+POINTS_HEADINGS = (
     "Điểm tự chấm", "Điểm đơn vị tự chấm", "Đơn vị tự chấm", "Tự chấm", "Điểm tự đánh giá",
     "Đơn vị tự đánh giá", "Điểm tự chấm của đơn vị", "Điểm do đơn vị tự chấm", "Số điểm tự chấm",
     *(f"{unit} tự chấm" for unit in ("Thôn", "Tổ dân phố", "Trường", "Phòng", "Cơ quan")),
     "Kết quả tự chấm", "Điểm cá nhân tự chấm", "Điểm đạt được", "Điểm đạt", "Số điểm đạt được",
     "Số điểm", "Điểm",
 )  # fmt: skip
-EVIDENCE = (
+EVIDENCE_HEADINGS = (
     "Tài liệu chứng minh", "Minh chứng", "Tài liệu minh chứng", "Tài liệu kiểm chứng",
     "Căn cứ chấm điểm", "Căn cứ",
 )  # fmt: skip
-CAP = ("Nhóm tính tối đa", "Tính tối đa", "Mức trần")
-NOTE = (
+CAP_HEADINGS = ("Nhóm tính tối đa", "Tính tối đa", "Mức trần")
+NOTE_HEADINGS = (
     "Ghi chú", "Giải trình", "Lý do", "Thuyết minh", "Lý do điều chỉnh", "Lý do trừ điểm",
 )  # fmt: skip
-ACHIEVED = ("Kết quả đạt được", "Mức đạt được", "Kết quả thực hiện", "Kết quả")
+ACHIEVED_HEADINGS = ("Kết quả đạt được", "Mức đạt được", "Kết quả thực hiện", "Kết quả")
 
-FORM: Mapping[str, Sequence[str]] = {
+FORM_HEADINGS: Mapping[str, Sequence[str]] = {
     "number": ("Mục", "Mã tiêu chí", "Mã", "STT", "TT", "Số TT", "Số thứ tự"),
     "name": (
         "Nội dung tiêu chí", "Nội dung", "Tiêu chí", "Tên tiêu chí", "Tiêu chuẩn thi đua",
@@ -35,13 +35,13 @@ FORM: Mapping[str, Sequence[str]] = {
         "Tiêu chí đánh giá", "Nội dung tiêu chí chấm điểm", "Chỉ tiêu",
         "Lĩnh vực/Tiêu chí/Tiêu chí thành phần",
     ),
-    "max": MAXIMUM,
-    "points": POINTS,
+    "max": MAXIMUM_HEADINGS,
+    "points": POINTS_HEADINGS,
     "bonus": ("Điểm thưởng", "Điểm cộng", "Thưởng", "Cộng"),
     "penalty": ("Điểm trừ", "Trừ"),
-    "measured": ACHIEVED,
-    "evidence": EVIDENCE,
-    "note": NOTE,
+    "measured": ACHIEVED_HEADINGS,
+    "evidence": EVIDENCE_HEADINGS,
+    "note": NOTE_HEADINGS,
 }  # fmt: skip
 """The columns of a form, with the headings that offices use."""
 
@@ -51,10 +51,10 @@ SELF_SCORES = Layout(
     (
         Column("unit", a_code, headings=("Mã đơn vị", "Đơn vị", "Tên đơn vị")),
         Column("code", a_criterion, headings=("Mã tiêu chí", "Mã", "Mục")),
-        Column("points", a_score, blank=True, headings=POINTS),
-        spare("evidence", a_text, *EVIDENCE),
-        spare("note", a_text, *NOTE),
-        spare("measured", an_achieved_result, *ACHIEVED),
-        spare("on", a_day, "Ngày gửi"),
+        Column("points", a_score, blank=True, headings=POINTS_HEADINGS),
+        optional_column("evidence", a_text, *EVIDENCE_HEADINGS),
+        optional_column("note", a_text, *NOTE_HEADINGS),
+        optional_column("measured", an_achieved_result, *ACHIEVED_HEADINGS),
+        optional_column("on", a_day, "Ngày gửi"),
     ),
 )

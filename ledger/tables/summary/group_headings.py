@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 
 from ledger.kernel import patterns as re
-from ledger.tables.headings import plain
+from ledger.tables.headings import normalised_text
 
 _NUMBERED = re.compile(
     r"(?i)(?:(?:điểm )?(?:mục|nhóm|phần|tiêu chí|tiêu chuẩn|nội dung)(?: số)? )?(\w+(?:\.\w+)*)"
@@ -22,5 +22,7 @@ def group_in_heading(heading: str, names: Mapping[str, str]) -> str | None:
     for code in (".".join(parts[:end]) for end in range(len(parts), 0, -1)):  # as in «I.Kinh tế»
         if code in names and not any(part.isdecimal() for part in parts[code.count(".") + 1 :]):
             return code
-    codes = [code for code, name in names.items() if plain(name) == plain(heading)]
+    codes = [
+        code for code, name in names.items() if normalised_text(name) == normalised_text(heading)
+    ]
     return codes[0] if len(codes) == 1 else None

@@ -4,6 +4,10 @@ Its numbers are totals or sums of groups, so they are never read as points of si
 Every number that is not read is reported with a reason. A "layer" is a stage of scoring, such
 as self-score or review. "Feet" are footer rows, such as totals or averages. To read `freely` is
 to accept unknown headings, and numbers that are not points.
+
+Each sheet's columns are identified first. Then the rows that are not "meant" (of other years, or
+struck out) are dropped, asking the user where needed. Each remaining row is a cluster's heading, a
+footer or a unit. A "ruled" row or column has a role that the user set, which overrides the guess.
 """
 
 from collections import Counter
@@ -15,23 +19,23 @@ from typing import NamedTuple
 
 from ledger.kernel import patterns as re
 from ledger.tables.answers import NOTHING_ANSWERED, Answers
-from ledger.tables.candidates import NO, YES, choose, column_of, with_chosen_columns
-from ledger.tables.cells import BadCell, any_figure, points, words
+from ledger.tables.cells import BadCell, any_figure, cell_text, points
+from ledger.tables.choice_questions import NO, YES, choose, column_texts, with_chosen_columns
 from ledger.tables.faults import FileFault, printable_excerpt
 from ledger.tables.file_table import Layout
-from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets, letters
-from ledger.tables.headings import is_figure, is_total, plain
-from ledger.tables.meant_rows import meant_rows, with_merged
-from ledger.tables.paper_head import is_signing
-from ledger.tables.shorthand import AWARD_BEGINS, is_none
+from ledger.tables.files.sheets import Cell, Sheet, SheetRow, Sheets, column_letters
+from ledger.tables.headings import is_figure, is_total, normalised_text
+from ledger.tables.paper_head import is_dateline_or_signers
+from ledger.tables.row_selection import rows_with_merges_filled, select_rows
+from ledger.tables.shorthand import AWARD_BEGINS, says_none
 from ledger.tables.summary.columns import (
     NUMBERING,
     REASON,
     WHOLE_TABLE,
     WITH_REASONS,
-    Declared,
+    HeadingMeanings,
     SummaryColumns,
-    most_in,
+    maximum_in,
     one_line,
     rank_in,
     summary_columns,
@@ -39,10 +43,10 @@ from ledger.tables.summary.columns import (
 from ledger.tables.summary.contents import MISSING, decimal_mark
 from ledger.tables.summary.stacked import stacked_tables
 from ledger.tables.table import TableReading, cell_at
-from ledger.text.damage import no_value
+from ledger.text.damage import missing_value_problem
 from ledger.text.names import unit_named
 
-SAYS = (
+IS_SUMMARY_MESSAGE = (
     "là bảng tổng hợp của cụm, khối: mỗi dòng một đơn vị, điểm theo nhóm, nên không phải là điểm "
     "tự chấm từng tiêu chí; dùng lệnh thidua season compare để đối chiếu với sổ cái"
 )
@@ -86,13 +90,13 @@ class SummaryTable:
     file: str
     sheet: Sheet
     columns: SummaryColumns
-    marks: Mapping[int, Answers] = field(default_factory=dict)
+    decimal_marks: Mapping[int, Answers] = field(default_factory=dict)
     """The decimal mark of each column whose figures are only checked, and need not be points."""
 
-    def why_left(self, index: int) -> str:
+    def skip_reason(self, index: int) -> str:
         """Return the reason to report for skipping a column that is not a sum."""
         heading = one_line(self.columns.header.heading(index))
-        return f"cột «{heading or letters(index)}» không có trong các số đối chiếu"
+        return f"cột «{heading or column_letters(index)}» không có trong các số đối chiếu"
 
 
 @dataclass(eq=False, slots=True)
@@ -105,7 +109,7 @@ class SummaryRow:
     cluster: str
     figures: dict[int, Decimal] = field(default_factory=dict)
     """The row's numbers, including its rank, by column index."""
-    broken: dict[int, FileFault] = field(default_factory=dict)
+    unreadable_cells: dict[int, FileFault] = field(default_factory=dict)
     """The cells that should have a figure, and cannot be read."""
     words: dict[str, tuple[int, str]] = field(default_factory=dict)
     """Column index and text of its `award`, `grade` and `reason`, if it has any."""
@@ -124,23 +128,24 @@ class SummaryRow:
         """Return the location of one of its cells, for messages."""
         sheet = self.table.sheet.name
         return (
-            f"trang «{sheet}», ô {letters(index)}{self.number}" if sheet else f"dòng {self.number}"
+            f"trang «{sheet}», ô {column_letters(index)}{self.number}"
+            if sheet
+            else f"dòng {self.number}"
         )
 
-    def at(self, index: int, says: str, found: str | None = None) -> FileFault:
+    def fault_at(self, index: int, says: str, found: str | None = None) -> FileFault:
         """Return an error or a note about one of the row's cells."""
         table, heading = self.table, self.table.columns.header.heading(index)
-        column, cell = one_line(heading) or letters(index), f"{letters(index)}{self.number}"
+        column = one_line(heading) or column_letters(index)
         return FileFault(
             table.file,
             self.number,
             column,
             says,
             found,
-            None,
-            table.sheet.name,
-            cell,
-            in_word=table.sheet.marks.in_word.get(self.number, ""),
+            sheet=table.sheet.name,
+            cell=f"{column_letters(index)}{self.number}",
+            word_location=table.sheet.marks.in_word.get(self.number, ""),
         )
 
 
@@ -154,11 +159,11 @@ class ClusterSummary:
     remarks: list[str] = field(default_factory=list)
     faults: list[FileFault] = field(default_factory=list)
     """The open questions."""
-    lost: list[FileFault] = field(default_factory=list)
+    unassigned_rows: list[FileFault] = field(default_factory=list)
     """The rows with figures that belong to no unit, or whose cells cannot be told apart."""
-    skipped: list[FileFault] = field(default_factory=list)
+    skipped_parts: list[FileFault] = field(default_factory=list)
     """The questions about tables and lines that may have totals, and were not read."""
-    feet: list[SummaryRow] = field(default_factory=list)
+    footer_rows: list[SummaryRow] = field(default_factory=list)
     """The rows with the sums or means of the others, or outside their numbering."""
 
     @property
@@ -176,25 +181,25 @@ class ClusterSummary:
         """Return the reason beside each unit's name."""
         return {row.unit: row.text_in(REASON) for row in self.rows}
 
-    def show(self, units: Mapping[str, str]) -> None:
+    def note_in_preview(self, units: Mapping[str, str]) -> None:
         """Note for the preview that the totals of these units were read."""
         for row in (row for row in self.rows if unit_named(row.unit, units, keep_brackets=True)):
             grid, columns = row.table.sheet.grid, row.table.columns
             for index, (group, layer) in columns.sums.items():
                 if not group and index in row.figures:
-                    grid.took(row.number, "line")
-                    grid.records(row.number, index, row.figures[index])
+                    grid.note_role(row.number, "line")
+                    grid.note_value(row.number, index, row.figures[index])
                     grid.meanings[index] = _READ_AS[layer]
             if REASON in columns.header.places:
                 grid.meanings[columns.header.places[REASON]] = "Lý do"
 
-    def leave(self, place: str, reason: str) -> None:
+    def note_unread(self, place: str, reason: str) -> None:
         """Report a location as not compared, for a reason."""
         self.unread.setdefault(reason, []).append(place)
 
 
 def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[SummaryFigure] | None:
-    """Return the sums in a cluster's summary; None if the file is none."""
+    """Return the sums in a cluster's summary; None if the file is not a summary."""
     sheet_columns = [
         (sheet, None if sheet.hidden else summary_columns(sheet)) for sheet in sheets.sheets
     ]
@@ -205,7 +210,7 @@ def read_summary(sheets: Sheets, answers: Answers = NOTHING_ANSWERED) -> list[Su
 def whole_summary(
     sheets: Sheets, answers: Answers = NOTHING_ANSWERED, *, freely: bool = False
 ) -> ClusterSummary | None:
-    """Return all that a summary has, and note it for the preview; None if the file is none.
+    """Read all columns of a summary, and note them for the preview; None if it is no summary.
 
     `freely`: its headings may be unknown, and its figures need not be points.
     """
@@ -215,14 +220,17 @@ def whole_summary(
         WHOLE_TABLE,
         freely=freely,
     )
-    for table in reversed(summary.tables) if summary and answers.preview else ():
-        table.columns.show(table.sheet)
-    for row in summary.rows if summary else ():
-        row.table.sheet.grid.took(row.number, "line")
+    if summary is None:
+        return None
+    if answers.preview:
+        for table in reversed(summary.tables):
+            table.columns.note_in_preview(table.sheet)
+    for row in summary.rows:
+        row.table.sheet.grid.note_role(row.number, "line")
     return summary
 
 
-def summary_on_page(table: TableReading, extra_columns: Declared) -> ClusterSummary | None:
+def summary_on_page(table: TableReading, extra_columns: HeadingMeanings) -> ClusterSummary | None:
     """Read a summary with its reasons, adding its questions to `table`; one sum is enough."""
     asking = TableReading(table.layout, table.file, table.answers)
     asking.years = table.years
@@ -232,7 +240,7 @@ def summary_on_page(table: TableReading, extra_columns: Declared) -> ClusterSumm
 
 
 def _read_meant_rows(
-    asking: TableReading, sheets: Sheets, extra_columns: Declared, *, freely: bool = False
+    asking: TableReading, sheets: Sheets, extra_columns: HeadingMeanings, *, freely: bool = False
 ) -> ClusterSummary | None:
     """Return a summary of the rows that are meant; ask about years, struck rows and reasons."""
     if freely:
@@ -252,19 +260,19 @@ def _read_meant_rows(
         is_first = any(sheet.name == first.name for first in sheets.visible[:1])
         is_main = not any(columns_by_sheet.values()) or is_first or sheet.grid.ruled_columns
         if freely and not (columns or sheet.hidden):
+            # No known heading was found. A main sheet is read by guessing; others only if wanted.
             columns = summary_columns(sheet, extra_columns, guess=True)
-            columns = (
-                columns if is_main or (columns and _is_wanted(aside, sheet, columns)) else None
-            )
+            if columns and not is_main and not _is_wanted(aside, sheet, columns):
+                return sheet, None
         if not columns:
             return sheet, None
-        header, first = columns.header, columns.header.last + 1
+        header, first = columns.header, columns.header.last_row + 1
         sheet = _with_merged_figures(sheet, columns) if freely else sheet
-        meant_sheet = meant_rows(asking, sheet, header, asking.years)
+        meant_sheet = select_rows(asking, sheet, header, asking.years)
         body = (
             row
             for row in (meant_sheet.rows[first:] if meant_sheet else ())
-            if not is_signing(row.cells or ())
+            if not is_dateline_or_signers(row.cells or ())
         )
         sheet = replace(sheet, rows=[*sheet.rows[:first], *body])
         header = with_chosen_columns(asking, sheet, header, [REASON]) or header
@@ -274,21 +282,27 @@ def _read_meant_rows(
         sheets, [*map(settle_sheet, sheets.sheets)], asking.answers, freely=freely
     ):
         summary.faults = asking.faults
-        summary.skipped += aside.faults
+        summary.skipped_parts += aside.faults
         summary.remarks += asking.remarks
     return summary
 
 
 def _is_wanted(asking: TableReading, sheet: Sheet, columns: SummaryColumns) -> bool:
-    """Return whether a further table with unknown headings is read; ask if it has totals."""
+    """Return whether a further table with unknown headings is to be read.
+
+    Only if a person says yes, and they are asked only if it seems to have totals or maxima.
+    """
     header = columns.header  # a guessed header has renamed the column of names
-    names = words(cell_at(sheet.rows[header.first], header.places["unit"]))
-    if "tieu chi" in map(plain, (names, *header.headings[:_FEW])):
+    names = cell_text(cell_at(sheet.rows[header.first_row], header.places["unit"]))
+    if "tieu chi" in map(normalised_text, (names, *header.headings[:_FEW])):
         return False  # its rows are criteria, not units
     figures, asks = columns.figures.values(), f"Có soát cả trang «{sheet.name}» không?"
     fault = FileFault(asking.file, 0, "", f"bảng này chưa được soát. {asks[:-1]}", sheet=sheet.name)
     matters = len(figures) > 1 and any(
-        column.is_called_total or column.is_called_maximum or column.most or most_in(column.above)
+        column.is_called_total
+        or column.is_called_maximum
+        or column.maximum
+        or maximum_in(column.heading_above)
         for column in figures
     )
     return matters and choose(asking, fault, asks, {YES: "có", NO: "không, bỏ qua"}) == YES
@@ -297,9 +311,11 @@ def _is_wanted(asking: TableReading, sheet: Sheet, columns: SummaryColumns) -> b
 def _with_merged_figures(sheet: Sheet, columns: SummaryColumns) -> Sheet:
     """Return a sheet in which a merged cell counts for each unit that it stands beside."""
     header = columns.header
-    unit, first = header.places["unit"], header.last + 1
-    shared_columns = {*range(unit + 1, len(header.headings)), *columns.all_of("rank")}
-    row_pairs = zip(sheet.rows[first:], with_merged(sheet, header, shared_columns), strict=True)
+    unit, first = header.places["unit"], header.last_row + 1
+    shared_columns = {*range(unit + 1, len(header.headings)), *columns.indexes_of("rank")}
+    row_pairs = zip(
+        sheet.rows[first:], rows_with_merges_filled(sheet, header, shared_columns), strict=True
+    )
     body = (merged_row if cell_at(row, unit) else row for row, merged_row in row_pairs)
     return replace(sheet, rows=[*sheet.rows[:first], *body])
 
@@ -318,12 +334,13 @@ def _summary(
     for sheet, columns in sheet_columns:
         if columns:
             cells_of = (
-                (index, column_of(sheet, columns.header, index))
+                (index, column_texts(sheet, columns.header, index))
                 for index in columns.figures
                 if freely
             )
             marks = {index: Answers(decimal_mark(texts)) for index, texts in cells_of}
-            summary.tables.append(table := SummaryTable(sheets.file, sheet, columns, marks))
+            table = SummaryTable(sheets.file, sheet, columns, marks)
+            summary.tables.append(table)
             for row, cells in _rows(summary, table, answers):
                 _read_row(summary, row, cells, answers)
             if freely:
@@ -331,31 +348,44 @@ def _summary(
         elif sheet.hidden:
             summary.remarks.append(f"bỏ qua trang ẩn «{sheet.name}»")
         elif sheet.rows:
-            summary.leave(f"trang «{sheet.name}»", NO_SUMMARY)
+            summary.note_unread(f"trang «{sheet.name}»", NO_SUMMARY)
     return summary
 
 
 def _set_aside_foot_rows(summary: ClusterSummary, table: SummaryTable) -> None:
-    """Take out the rows that stand outside the numbered units, or only sum these up."""
-    sheet, ranks = table.sheet, table.columns.all_of("rank")
+    """Move to `footer_rows` the rows that lie outside the numbered units, or only sum them up.
+
+    Column 0 usually has the units' serial numbers. If most rows have one, a row without it is set
+    aside if it has other text there, or lies outside the numbered rows (for a ranked row, by more
+    than one row).
+    """
+    sheet, ranks = table.sheet, table.columns.indexes_of("rank")
     rows = [row for row in summary.rows if row.table is table]
-    counts = {row.number: one_line(cell_at(row, 0)) for row in sheet.rows}
-    is_counting = 0 not in {*ranks, *table.columns.figures, *table.columns.all_of("unit")}
-    numbered_rows = [row.number for row in rows if is_counting and counts[row.number][:1].isdigit()]
+    serials = {row.number: one_line(cell_at(row, 0)) for row in sheet.rows}
+    has_serial_column = 0 not in {*ranks, *table.columns.figures, *table.columns.indexes_of("unit")}
+    numbered_rows = [
+        row.number for row in rows if has_serial_column and serials[row.number][:1].isdigit()
+    ]
     units: list[SummaryRow] = []
     if not rows:
-        summary.leave(f"trang «{sheet.name}»", NO_SUMMARY)
+        summary.note_unread(f"trang «{sheet.name}»", NO_SUMMARY)
     for row in rows:
-        count, has_rank = counts[row.number], bool(row.figures.keys() & ranks)
-        is_free = row.number not in sheet.grid.ruled_rows and count != str(len(units) + 1)
-        is_uncounted = is_free and len(numbered_rows) * 2 > len(rows) and not count[:1].isdigit()
-        if is_free and not has_rank and row in rows[-_MOST_FEET:] and _sums_up(row, units):
-            summary.feet.append(row)
-        elif is_uncounted and (
-            count or not numbered_rows[0] - has_rank <= row.number <= numbered_rows[-1] + has_rank
+        serial = serials[row.number]
+        has_rank = bool(row.figures.keys() & ranks)
+        margin = 1 if has_rank else 0
+        may_be_footer = row.number not in sheet.grid.ruled_rows and serial != str(len(units) + 1)
+        is_unnumbered = (
+            may_be_footer and len(numbered_rows) * 2 > len(rows) and not serial[:1].isdigit()
+        )
+        if may_be_footer and not has_rank and row in rows[-_MOST_FEET:] and _sums_up(row, units):
+            summary.footer_rows.append(row)
+        elif is_unnumbered and (
+            serial or not numbered_rows[0] - margin <= row.number <= numbered_rows[-1] + margin
         ):
-            summary.feet.append(row)
-            summary.lost.append(row.at(0, f"«{row.unit}» không có số thứ tự như các đơn vị"))
+            summary.footer_rows.append(row)
+            summary.unassigned_rows.append(
+                row.fault_at(0, f"«{row.unit}» không có số thứ tự như các đơn vị")
+            )
         else:
             units.append(row)
     summary.rows[len(summary.rows) - len(rows) :] = units
@@ -381,61 +411,81 @@ def _rows(
 ) -> Iterator[tuple[SummaryRow, SheetRow]]:
     """Yield the rows that may have a unit, with the cluster that is named beside or above each."""
     sheet, columns, header = table.sheet, table.columns, table.columns.header
-    titles = (words(cell) for row in sheet.rows[: header.first] for cell in row.cells or ())
-    cluster = ["", *filter(None, map(_cluster_named, "\n".join(titles).split("\n")))][-1]
-    unit_at, heads = min(columns.all_of("unit")), sheet.rows[header.first : header.last + 1]
-    header_starts = {one_line(*(row.cells or ())[: unit_at + 1]) for row in heads} - {""}
-    headings = {plain(words(cell)) for row in heads for cell in row.cells or ()} | {""}
-    for row_index, row in enumerate(sheet.rows[header.last + 1 :]):
+    cluster = _last_cluster_named(sheet.rows[: header.first_row])
+    unit_at = min(columns.indexes_of("unit"))
+    header_rows = sheet.rows[header.first_row : header.last_row + 1]
+    header_starts = {one_line(*(row.cells or ())[: unit_at + 1]) for row in header_rows} - {""}
+    headings = {normalised_text(cell_text(cell)) for row in header_rows for cell in row.cells or ()}
+    headings.add("")  # a blank cell is no new heading
+    is_read_freely = bool(table.decimal_marks)
+    for row_index, row in enumerate(sheet.rows[header.last_row + 1 :]):
         cells, ruled_role = row.cells or (), sheet.grid.ruled_rows.get(row.number)
-        unit, begins = one_line(cell_at(row, unit_at)), one_line(*cells[: unit_at + 1])
-        has_figures = any(words(cell_at(row, index)) for index in columns.figures)
-        is_split = sheet.delimiter and any(map(words, cells[len(header.headings) :]))
+        unit, leading_text = one_line(cell_at(row, unit_at)), one_line(*cells[: unit_at + 1])
+        has_figures = any(cell_text(cell_at(row, index)) for index in columns.figures)
+        has_extra_cells = sheet.delimiter and any(map(cell_text, cells[len(header.headings) :]))
         is_header = (
             row_index > 1
             and not ruled_role
-            and (begins in header_starts or plain(words(cell_at(row, 0))) in NUMBERING)
+            and (
+                leading_text in header_starts
+                or normalised_text(cell_text(cell_at(row, 0))) in NUMBERING
+            )
         )
         if (
-            table.marks
+            is_read_freely
             and is_header
             and not any(map(is_figure, cells))
-            and {plain(words(c)) for c in cells} - headings
+            and {normalised_text(cell_text(cell)) for cell in cells} - headings
         ):
+            # «Another table begins here, and was not checked; can it have its own sheet?»
             reason = "từ đây là một bảng khác, chưa được soát; có tách ra trang riêng được không"
-            summary.lost.append(SummaryRow(table, row.number, "", "").at(0, reason))
-            summary.skipped.append(summary.lost[-1])
+            fault = SummaryRow(table, row.number, unit="", cluster="").fault_at(0, reason)
+            summary.unassigned_rows.append(fault)
+            summary.skipped_parts.append(fault)
             return
-        if row.cells is None or is_split:
-            line = (
-                f"trang «{sheet.name}», dòng {row.number}" if sheet.name else f"dòng {row.number}"
-            )
-            summary.leave(line, reason := row.fault or "có nhiều ô hơn dòng tiêu đề")
-            summary.lost.append(FileFault(table.file, row.number, "", reason, sheet=sheet.name))
-            summary.skipped.append(summary.lost[-1])
+        if row.cells is None or has_extra_cells:
+            _report_malformed_row(summary, table, row)
         elif ruled_role == "group" or (
             not ruled_role
             and not has_figures
-            and (_cluster_named(begins) or _A_SECTION.match(begins))
+            and (_cluster_named(leading_text) or _A_SECTION.match(leading_text))
         ):
-            cluster = _cluster_named(begins) or unit or begins
-            sheet.grid.took(row.number, "group")
-        elif not ruled_role and _is_foot(unit or begins, row, columns):
-            sheet.grid.took(row.number, "total")
-            foot = SummaryRow(table, row.number, unit or begins, "")
-            _read_row(ClusterSummary(rows=summary.feet), foot, row, answers)
+            cluster = _cluster_named(leading_text) or unit or leading_text
+            sheet.grid.note_role(row.number, "group")
+        elif not ruled_role and _is_foot(unit or leading_text, row, columns):
+            sheet.grid.note_role(row.number, "total")
+            foot = SummaryRow(table, row.number, unit or leading_text, cluster="")
+            # A throwaway summary keeps the footer's figures, and drops any reports about them.
+            _read_row(ClusterSummary(rows=summary.footer_rows), foot, row, answers)
         elif ruled_role == "line" or not (
-            ruled_role or begins in header_starts or header.again(cells)
+            ruled_role or leading_text in header_starts or header.repetition_in(cells)
         ):
             cluster_cell = one_line(cell_at(row, header.places.get("cluster")))
             cluster = _cluster_named(cluster_cell) or cluster_cell or cluster
             yield SummaryRow(table, row.number, unit, cluster), row
 
 
+def _last_cluster_named(title_rows: Sequence[SheetRow]) -> str:
+    """Return the last cluster that a line of these rows names, or "" if none does."""
+    titles = "\n".join(cell_text(cell) for row in title_rows for cell in row.cells or ())
+    return next(filter(None, map(_cluster_named, reversed(titles.split("\n")))), "")
+
+
+def _report_malformed_row(summary: ClusterSummary, table: SummaryTable, row: SheetRow) -> None:
+    """Report as unread a row that could not be split into cells, or has more than the header."""
+    sheet = table.sheet
+    location = f"trang «{sheet.name}», dòng {row.number}" if sheet.name else f"dòng {row.number}"
+    reason = row.fault or "có nhiều ô hơn dòng tiêu đề"
+    summary.note_unread(location, reason)
+    fault = FileFault(table.file, row.number, "", reason, sheet=sheet.name)
+    summary.unassigned_rows.append(fault)
+    summary.skipped_parts.append(fault)
+
+
 def _is_foot(name: str, row: SheetRow, columns: SummaryColumns) -> bool:
     """Return whether a row is a total or average. A numbered «Bình Quân» (average) is a ward."""
-    is_counted = any(is_figure(cell_at(row, index)) for index in (0, *columns.all_of("rank")))
-    return is_total(name) or (bool(_NO_UNIT.fullmatch(plain(name))) and not is_counted)
+    is_counted = any(is_figure(cell_at(row, index)) for index in (0, *columns.indexes_of("rank")))
+    return is_total(name) or (bool(_NO_UNIT.fullmatch(normalised_text(name))) and not is_counted)
 
 
 def _cluster_named(text: str) -> str:
@@ -451,40 +501,45 @@ def _cluster_named(text: str) -> str:
 def _read_row(
     summary: ClusterSummary, row: SummaryRow, sheet_row: SheetRow, answers: Answers
 ) -> None:
-    """Take the figures and words of a row, and name each figure that is no sum and no rank."""
+    """Read a row's figures and words into the summary; report numbers that are no sum or rank."""
     columns, header = row.table.columns, row.table.columns.header
-    unit_at = min(columns.all_of("unit"))
-    ranks = columns.all_of("rank")
+    unit_at = min(columns.indexes_of("unit"))
+    ranks = columns.indexes_of("rank")
     handled_columns = {
         unit_at,
-        *header.declined,
-        *columns.all_of("cluster"),
+        *header.declined_indexes,
+        *columns.indexes_of("cluster"),
         *_read_words(row, sheet_row),
     }
     has_figures = False
     for index, cell in enumerate(sheet_row.cells or ()):
         text, heading = one_line(cell), one_line(header.heading(index))
-        if index in handled_columns or not text.strip("-–—") or plain(heading) in NUMBERING:
-            continue
-        is_sum = index in columns.sums or index in ranks
-        if has_digits := any(map(str.isdigit, text)) or no_value(text):
-            other = row.table.why_left(index)
-            if not (row.unit and is_sum):
-                summary.leave(row.place(index), other if row.unit else "dòng không có tên đơn vị")
-        is_figured = (
-            not _UNRANKED.fullmatch(plain(text)) if index in ranks else index in columns.figures
-        )
-        row.texts |= {} if index in columns.figures else {index: text}
-        has_figures |= is_figured and bool(has_digits or text.casefold() == "n/a")
         if (
-            is_figured
-            and (reason := _read_figure(row, index, cell, answers))
-            and row.unit
-            and is_sum
+            index in handled_columns
+            or not text.strip("-–—")
+            or normalised_text(heading) in NUMBERING
         ):
-            summary.leave(row.place(index), f"«{printable_excerpt(text)}» {reason}")
+            continue
+        is_compared = row.unit and (index in columns.sums or index in ranks)
+        may_be_number = any(map(str.isdigit, text)) or missing_value_problem(text)
+        if may_be_number and not is_compared:
+            no_unit_name = "dòng không có tên đơn vị"
+            reason = row.table.skip_reason(index) if row.unit else no_unit_name
+            summary.note_unread(row.place(index), reason)
+        if index in ranks:
+            expects_figure = not _UNRANKED.fullmatch(normalised_text(text))
+        else:
+            expects_figure = index in columns.figures
+        if index not in columns.figures:
+            row.texts[index] = text
+        if not expects_figure:
+            continue
+        has_figures |= bool(may_be_number or text.casefold() == "n/a")
+        error = _read_figure(row, index, cell, answers)
+        if error and is_compared:
+            summary.note_unread(row.place(index), f"«{printable_excerpt(text)}» {error}")
     if not row.unit and row.figures:
-        summary.lost.append(row.at(unit_at, "dòng có điểm mà không có tên đơn vị"))
+        summary.unassigned_rows.append(row.fault_at(unit_at, "dòng có điểm mà không có tên đơn vị"))
     elif row.unit and (has_figures or is_figure(cell_at(sheet_row, 0))):
         summary.rows.append(row)
 
@@ -492,7 +547,7 @@ def _read_row(
 def _read_figure(row: SummaryRow, index: int, cell: Cell, answers: Answers) -> str:
     """Store a cell's number or rank in the row; return the error message, or "" on success."""
     column = row.table.columns.figures.get(index)
-    mark = row.table.marks.get(index)
+    mark = row.table.decimal_marks.get(index)
     text = one_line(cell)
     is_points = not mark and index in row.table.columns.sums
     figure = text.rstrip("" if is_points else "% ") if isinstance(cell, str) else cell
@@ -506,8 +561,8 @@ def _read_figure(row: SummaryRow, index: int, cell: Cell, answers: Answers) -> s
             if isinstance(figure, str) and (decimals := _DECIMALS.search(figure)):
                 row.decimals[index] = len(decimals[1])
     except BadCell as bad:
-        if not (row.table.marks and MISSING.fullmatch(text)):
-            row.broken[index] = row.at(index, bad.says, text)
+        if not (row.table.decimal_marks and MISSING.fullmatch(text)):
+            row.unreadable_cells[index] = row.fault_at(index, bad.says, text)
         return bad.says
     return ""
 
@@ -521,17 +576,17 @@ def _read_words(row: SummaryRow, sheet_row: SheetRow) -> list[int]:
     text_columns = {
         index: name for name, index in columns.header.places.items() if name in {"grade", REASON}
     }
-    text_columns |= dict.fromkeys(columns.all_of("award"), "award")
+    text_columns |= dict.fromkeys(columns.indexes_of("award"), "award")
     for index, column in text_columns.items():
-        text = words(cell_at(sheet_row, index))
+        text = cell_text(cell_at(sheet_row, index))
         text = columns.header.heading(index) if column == "award" and text in _TICKS else text
         may_name_award = column == REASON and "award" not in text_columns.values()
         if may_name_award and (award := _AN_AWARD.fullmatch(one_line(text))):
             row.words["award"] = index, award[1]
-        elif not is_none(text):
+        elif not says_none(text):
             first, before = row.words.get(column, (index, ""))
             row.words[column] = first, "; ".join(filter(None, (before, one_line(text))))
-    return [*text_columns, *columns.all_of(REASON)]
+    return [*text_columns, *columns.indexes_of(REASON)]
 
 
 def _rank(text: str) -> Decimal:

@@ -11,7 +11,7 @@ from ledger.accounts import local_accounts
 from ledger.accounts.passes.overview import own_passes
 from ledger.accounts.passes.secret import PREFIX, issue_acting
 from ledger.acts.act import ACTIONS
-from ledger.aggregates.reading_pass import STREAM
+from ledger.aggregates.reading_pass import PASSES_STREAM
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import viet_day
@@ -66,7 +66,7 @@ def test_a_person_issues_a_pass_sees_it_once_and_revokes_it(office, at_desk):
     client = program(office, OFFICE, secret)
     assert works(client)
     assert secret not in own.read(PAGE).response.text
-    assert secret.removeprefix(PREFIX) not in repr(ledger.journal.history(STREAM))
+    assert secret.removeprefix(PREFIX) not in repr(ledger.journal.history(PASSES_STREAM))
     assert "mang tên này" in own.send(PAGE, 422, **form).main.text
     assert "Văn thư" in at_desk(ADMIN.person).read("/desk/PNV:ADMIN/reading-passes").main.text
     assert "Văn thư" not in other.read(PAGE).main.text
@@ -129,7 +129,9 @@ def test_no_route_takes_a_pass_in_another_role_or_outside_v1(office):
     }
     assert acting > {*ACTIONS}
     assert refused == {(name, r) for name in acting for r in ("PNV:ADMIN", "PNV:STANDING_BODY")}
-    assert {r.role for a in ACTIONS.values() if a.stream == STREAM for r in a.may} == {Role.ADMIN}
+    assert {r.role for a in ACTIONS.values() if a.stream == PASSES_STREAM for r in a.may} == {
+        Role.ADMIN
+    }
     today = str(office.stand.ledger.today())
     post(client, "/v1/reading-passes", 403, name="Máy", until=today, pass_sha256="0" * 64)
     assert office.stand.journal.head()[0] == head

@@ -10,7 +10,7 @@ from hashlib import sha256
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
-from ledger.audit.evidence.assembling import Materials, StoredRow, assemble_bundle
+from ledger.audit.evidence.assembling import BundleMaterials, StoredRow, assemble_bundle
 from ledger.audit.evidence.json_text import canonical_json
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.evidence.zip import pack_zip
@@ -18,7 +18,7 @@ from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.cosignature import COSIGNATURE
 from ledger.proofs.merkle.keys import ED25519, SignerKey
 from ledger.proofs.merkle.note import Note, sign
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.merkle.tiles import HEIGHT, new_tiles
 from ledger.proofs.merkle.tree import leaf_hash, root_of
 from ledger.proofs.signing.entry import Entry, commitment_to, instant, oid_of
@@ -95,7 +95,7 @@ class World:
         key = self.keys.setdefault(stream, sha256(f"key {stream}".encode()).digest())
         entry = Entry(
             at, commitment_to(salt, state), self.app.k, oid_of(key, stream), version, leaf
-        ).signed(ORIGIN, self.app.sign)
+        ).signed_copy(ORIGIN, self.app.sign)
         self.entries.append(entry)
         self.heads[stream] = version, entry.leaf
         self.rows.append(
@@ -143,16 +143,16 @@ class World:
         ]
         about = more.pop("about", ABOUT)
         return assemble_bundle(
-            Materials(
-                about=about,
-                made=made,
+            BundleMaterials(
+                subject=about,
+                made_position=made,
                 rows=rows,
                 keys=self.keys,
-                whole=frozenset(whole),
+                whole_streams=frozenset(whole),
                 size=max(self.notes),
                 sizes=sorted(self.notes),
                 note_at=self.notes.get,
-                read=self.read,
+                read_tile=self.read,
                 policy=self.policy.encode(),
                 result=result or {"about": about, "score": SCORE},
                 **more,

@@ -4,7 +4,7 @@ import json
 import re
 
 from ledger.audit.evidence.account import report_of
-from ledger.audit.evidence.events import Shown
+from ledger.audit.evidence.events import BundleEvent
 from ledger.audit.evidence.findings import BundleFindings
 from ledger.audit.evidence.glossary import glossary
 from ledger.audit.evidence.phrases import Phrases
@@ -14,7 +14,7 @@ from tests.golden.samples import golden
 
 def sample(topic):
     stored = golden(topic)
-    return Shown(4711, None, json.loads(stored.state), json.loads(stored.erasable or "{}"))
+    return BundleEvent(4711, None, json.loads(stored.state), json.loads(stored.erasable or "{}"))
 
 
 def test_every_field_of_every_event_is_said_by_its_label():

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from ledger.audit.evidence.json_text import canonical_json
 from ledger.audit.evidence.verifier import main
 from ledger.audit.evidence.zip import pack_zip, unpack_zip
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.strict_parsing import MalformedText
 from tests.audit.evidence.synthetic import ABOUT, CARD, SCORE, World, repacked, told
 
 WORLD, MADE_AT = told()
@@ -73,7 +73,7 @@ def test_a_file_that_is_no_plain_bundle_cannot_be_read_and_the_place_is_told(dat
 
 
 def test_a_bundle_too_large_is_not_read(monkeypatch):
-    monkeypatch.setattr("ledger.audit.evidence.zip.BUNDLE_BYTES", len(SOUND) - 1)
+    monkeypatch.setattr("ledger.audit.evidence.zip.MAX_BUNDLE_BYTES", len(SOUND) - 1)
     assert code(SOUND) == 2
 
 

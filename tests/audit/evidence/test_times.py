@@ -4,9 +4,14 @@ from datetime import timedelta
 
 import pytest
 
-from ledger.audit.evidence.app_keys import REPLACED
-from ledger.audit.evidence.checkpoint_checks import Bound
-from ledger.audit.evidence.times import SKEW, WRONG, RecordingWindow, windows
+from ledger.audit.evidence.app_keys import KEY_REPLACED_TOPIC
+from ledger.audit.evidence.checkpoint_checks import WitnessedSize
+from ledger.audit.evidence.times import (
+    MAX_CLOCK_ERROR,
+    MAX_CLOCK_SKEW,
+    RecordingWindow,
+    recording_windows,
+)
 from ledger.audit.evidence.zip import unpack_zip
 from tests.audit.evidence.synthetic import ABOUT, CARD, ORIGIN, OTHER, SEASON, Key, World, repacked
 from tests.audit.evidence.test_verifier import NOTHING, says
@@ -18,15 +23,22 @@ OPENED = "scorecard.review-opened.v1"
 def test_the_windows_between_cosigned_sizes():
     """Ten events by second 1000, twenty by 2000, thirty by 3000; the tenth was recorded at 900."""
     known = {10: 900 * SECOND, 20: 5000 * SECOND}
-    bounds = [Bound(20, 2000), Bound(10, 1000), Bound(30, 3000), Bound(10, 1500)]
-    assert list(windows(bounds, known.get, SKEW)) == [
-        RecordingWindow(0, 10, None, (1000 + SKEW) * SECOND),
-        RecordingWindow(10, 20, 900 * SECOND, (2000 + SKEW) * SECOND),
-        # What the twentieth claims is later than when it was cosigned: that alone is proven.
-        RecordingWindow(20, 30, 2000 * SECOND, (3000 + SKEW) * SECOND),
-        RecordingWindow(30, None, (2000 - WRONG) * SECOND, None),
+    bounds = [
+        WitnessedSize(20, 2000),
+        WitnessedSize(10, 1000),
+        WitnessedSize(30, 3000),
+        WitnessedSize(10, 1500),
     ]
-    assert list(windows([], known.get, SKEW)) == [RecordingWindow(0, None, None, None)]
+    assert list(recording_windows(bounds, known.get, MAX_CLOCK_SKEW)) == [
+        RecordingWindow(0, 10, None, (1000 + MAX_CLOCK_SKEW) * SECOND),
+        RecordingWindow(10, 20, 900 * SECOND, (2000 + MAX_CLOCK_SKEW) * SECOND),
+        # What the twentieth claims is later than when it was cosigned: that alone is proven.
+        RecordingWindow(20, 30, 2000 * SECOND, (3000 + MAX_CLOCK_SKEW) * SECOND),
+        RecordingWindow(30, None, (2000 - MAX_CLOCK_ERROR) * SECOND, None),
+    ]
+    assert list(recording_windows([], known.get, MAX_CLOCK_SKEW)) == [
+        RecordingWindow(0, None, None, None)
+    ]
 
 
 def bundle(world, *streams):
@@ -51,7 +63,7 @@ def test_what_is_recorded_between_reading_the_head_and_cosigning_is_sound():
     assert (found.code, says(found)) == (0, "")
 
 
-@pytest.mark.parametrize(("slow", "code"), [(60, 0), (WRONG + 60, 1)])
+@pytest.mark.parametrize(("slow", "code"), [(60, 0), (MAX_CLOCK_ERROR + 60, 1)])
 def test_a_witness_whose_clock_is_slow_forges_nothing(slow, code):
     world = World()
     for _ in range(2):
@@ -91,7 +103,7 @@ def test_nor_in_a_log_that_follows_another():
 def test_nor_where_a_key_signed_the_last_one_that_the_key_before_it_announced():
     first, second = Key(f"{ORIGIN}/app"), Key(f"{ORIGIN}/app", seed=b"s" * 32)
     world = World(app=first, first=first)
-    world.record("log/1", REPLACED, {"app": second.vkey, "before": first.k})
+    world.record("log/1", KEY_REPLACED_TOPIC, {"app": second.vkey, "before": first.k})
     world.app = second
     world, _ = back_dating(world)
     data = bundle(world, "log/1")

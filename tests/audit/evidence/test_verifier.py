@@ -13,11 +13,11 @@ from datetime import timedelta
 import pytest
 
 from ledger.audit.evidence.json_text import canonical_json
-from ledger.audit.evidence.single import single_file
+from ledger.audit.evidence.standalone_script import standalone_verifier_source
 from ledger.audit.evidence.verifier import VerifierInput, check_bundle
 from ledger.audit.evidence.zip import pack_zip, unpack_zip
 from ledger.proofs.merkle.proofs import consistency_proof
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from tests.audit.evidence.synthetic import (
     ABOUT,
     CARD,
@@ -271,8 +271,8 @@ def test_a_kept_checkpoint_with_another_root_is_a_fork_and_both_notes_are_shown(
     forked = other.witness(14, root=bytes(32))
     found = world.check(data, pin=forked.bytes())
     assert found.code == 4
-    assert found.found[0].notes == (forked.written(), world.notes[14].written())
-    assert all(f"    {line}" in found.text() for line in forked.written().split("\n") if line)
+    assert found.found[0].notes == (forked.full_text(), world.notes[14].full_text())
+    assert all(f"    {line}" in found.text() for line in forked.full_text().split("\n") if line)
     forked = other.witness(8, root=bytes(32))
     assert world.check(data, pin=forked.bytes()).code == 4
 
@@ -438,7 +438,7 @@ def test_parts_withheld_from_a_bundle_that_was_made_with_them_are_missed():
 
 def test_the_single_file_judges_as_the_package_does(sound, tmp_path):
     world, data = sound
-    (tmp_path / "verify.py").write_text(single_file(), "utf-8")
+    (tmp_path / "verify.py").write_text(standalone_verifier_source(), "utf-8")
     (tmp_path / "policy").write_text(world.policy, "utf-8")
     bad = restated(data, "events/000006.state", after="479.00")
     for content, code in ((data, 0), (bad, 1), (b"PK", 2)):
@@ -452,17 +452,21 @@ def test_the_single_file_judges_as_the_package_does(sound, tmp_path):
 
 
 def test_the_single_file_stands_on_the_standard_library_and_cryptography():
-    imported = set(re.findall(r"^\s*(?:from|import) ([a-z0-9_]+)", single_file(), re.MULTILINE))
+    imported = set(
+        re.findall(r"^\s*(?:from|import) ([a-z0-9_]+)", standalone_verifier_source(), re.MULTILINE)
+    )
     assert imported - {"cryptography"} <= sys.stdlib_module_names
     assert "ledger" not in imported
 
 
 def test_the_single_file_has_no_syntax_that_python_3_11_lacks():
-    assert ast.parse(single_file(), feature_version=(3, 11)).body
+    assert ast.parse(standalone_verifier_source(), feature_version=(3, 11)).body
 
 
 def test_the_single_file_defines_no_name_twice():
-    defined = re.findall(r"^(?:def |class )?(\w+)(?: =|: .*=|\(|:$)", single_file(), re.MULTILINE)
+    defined = re.findall(
+        r"^(?:def |class )?(\w+)(?: =|: .*=|\(|:$)", standalone_verifier_source(), re.MULTILINE
+    )
     assert len(defined) > 150
     assert sorted(defined) == sorted(set(defined) | {"try"})
 

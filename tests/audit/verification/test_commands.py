@@ -71,7 +71,7 @@ def _command(logged):
 @pytest.mark.parametrize("processes", [1, 2])
 @pytest.mark.parametrize("how", FAULTS)
 def test_each_fault_of_a_command_is_told(commanded, monkeypatch, how, processes):
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
     statement, found = FAULTS[how]
     as_superuser(commanded.stand, statement)
     assert sorted(told(verified(commanded, processes=processes))) == sorted(found)

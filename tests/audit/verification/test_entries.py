@@ -115,7 +115,7 @@ def test_an_edited_event_does_not_open_its_commitment(found):
 
 def test_an_entry_made_anew_with_another_key_is_told(stand, found):
     other = AppKey.new(KEY.name)
-    entry = replace(_entry(stand.owner, 6), k=other.k).signed(other.origin, other.sign)
+    entry = replace(_entry(stand.owner, 6), k=other.k).signed_copy(other.origin, other.sign)
     statement, values = _put(6, entry.bytes)
     says = f"mục ký bằng khóa {other.k}, không phải khóa nào của ứng dụng được biết"
     assert found(statement, params=values) == [("vị trí 6", says)]
@@ -123,20 +123,20 @@ def test_an_entry_made_anew_with_another_key_is_told(stand, found):
 
 def test_an_entry_that_says_the_known_key_and_was_not_signed_by_it_is_told(stand, found):
     other = AppKey.new(KEY.name)
-    entry = _entry(stand.owner, 6).signed(other.origin, other.sign)
+    entry = _entry(stand.owner, 6).signed_copy(other.origin, other.sign)
     statement, values = _put(6, entry.bytes)
     assert found(statement, params=values) == [("vị trí 6", "chữ ký của ứng dụng trên mục ký sai")]
 
 
 def test_an_entry_signed_for_another_log_is_told(stand, found):
-    entry = _entry(stand.owner, 6).signed("thidua.example.vn/khac", KEY.sign)
+    entry = _entry(stand.owner, 6).signed_copy("thidua.example.vn/khac", KEY.sign)
     statement, values = _put(6, entry.bytes)
     assert found(statement, params=values) == [("vị trí 6", "chữ ký của ứng dụng trên mục ký sai")]
 
 
 def test_a_middle_entry_replaced_breaks_the_next_ones_link_even_with_the_key(stand, found):
     entry = _entry(stand.owner, 2)
-    forged = replace(entry, at=entry.at.replace(year=2025)).signed(KEY.origin, KEY.sign)
+    forged = replace(entry, at=entry.at.replace(year=2025)).signed_copy(KEY.origin, KEY.sign)
     statement, values = _put(2, forged.bytes)
     told = found(statement, params=values)
     assert ("vị trí 5", "mục ký không nối về mục trước của chuỗi") in told
@@ -201,7 +201,7 @@ def test_an_event_that_the_application_signed_in_another_form_is_found(stand, fo
     ((state, salt),) = _rows(stand.owner, sql)
     spaced = state + b" "
     entry = replace(_entry(stand.owner, 6), c=commitment_to(salt, spaced))
-    statement, values = _put(6, entry.signed(KEY.origin, KEY.sign).bytes)
+    statement, values = _put(6, entry.signed_copy(KEY.origin, KEY.sign).bytes)
     _by_force(stand.owner, statement, params=values)
     write = "update ledger.events set state = %s where notification_id = 6"
     assert found(write, params=(spaced,)) == []
@@ -240,4 +240,4 @@ def test_a_key_that_was_used_before_may_still_have_signed(stand):
     assert checked_with(stand.owner, [other.verifier, KEY.verifier]) == []
     (finding,) = checked_with(stand.owner, [other.verifier])
     assert finding.says.startswith(f"mục ký bằng khóa {KEY.k}")
-    assert finding.stops
+    assert finding.blocks_startup

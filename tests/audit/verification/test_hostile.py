@@ -10,7 +10,7 @@ import pytest
 
 from ledger.audit.verification import streams
 from ledger.journal.canonical import canonical
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import commitment_to
 from tests.audit.verification.lived import told, verified
@@ -133,7 +133,7 @@ def test_each_fault_is_told_by_one_process_and_by_two(logged, monkeypatch, capfd
     statements, code = HOSTILE[how]
     as_superuser(logged.stand, *statements.split(";"))
     one = verified(logged, processes=1)
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
     two = verified(logged, processes=2)
     assert sorted(told(two)) == sorted(told(one))
     assert one.code == two.code == code, told(one)
@@ -186,8 +186,8 @@ def test_a_tile_that_changes_while_it_is_verified_hides_nothing(logged, monkeypa
 
 @pytest.mark.parametrize("sent", [signal.SIGKILL, signal.SIGTERM])
 def test_a_process_that_dies_leaves_nothing_decided(logged, monkeypatch, sent):
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
-    monkeypatch.setattr(streams.Pass, "work", lambda *_: os.kill(os.getpid(), sent))
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
+    monkeypatch.setattr(streams.VerificationPass, "work", lambda *_: os.kill(os.getpid(), sent))
     with pytest.raises(ChildProcessError, match="một tiến trình kiểm tra dừng giữa chừng"):
         verified(logged, processes=2)
 
@@ -199,8 +199,8 @@ def test_what_stops_another_process_is_told_as_of_this_one(logged, monkeypatch, 
     def work(*_):
         raise error
 
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
-    monkeypatch.setattr(streams.Pass, "work", work)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
+    monkeypatch.setattr(streams.VerificationPass, "work", work)
     with pytest.raises(type(error), match=r"No space left|gone"):
         verified(logged, processes=2)
 
@@ -211,7 +211,7 @@ def test_what_ends_a_later_question_hides_nothing_that_was_found(
     logged, monkeypatch, version, processes
 ):
     """An event that decodes, but has what the database cannot: findings would go with the answer."""
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
     with psycopg.connect(logged.stand.owner) as connection:
         sql = "select state from ledger.events where notification_id = 420"
         ((state,),) = connection.execute(sql).fetchall()

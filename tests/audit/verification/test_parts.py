@@ -7,7 +7,7 @@ from ledger.aggregates.unit import Unit
 from ledger.audit.verification import streams
 from ledger.journal.journal import Act
 from ledger.kernel.events import Chronicle
-from ledger.proofs.merkle.reading import base64_of
+from ledger.proofs.merkle.strict_parsing import base64_of
 from ledger.proofs.signing.entry import commitment_to
 from tests.audit.verification.lived import copy_of, told, verified, witnessed
 from tests.journal.putting import UNDER, rename
@@ -84,7 +84,7 @@ def _found(logged, **more):
 @pytest.mark.parametrize("processes", [1, 2])
 @pytest.mark.parametrize("how", FAULTS)
 def test_each_fault_of_a_part_is_told(parted, monkeypatch, how, processes):
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
     statements, says = FAULTS[how]
     as_superuser(parted.stand, *statements.format(at=_OLD).split(";"))
     assert ("entries", f"vị trí {_OLD}", says) in _found(parted, processes=processes)

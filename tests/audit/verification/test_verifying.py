@@ -47,7 +47,7 @@ def test_a_ledger_without_a_log_is_verified_as_far_as_it_goes(spoiled):
 
 
 def test_processes_side_by_side_find_what_one_finds(logged, monkeypatch):
-    monkeypatch.setattr(streams, "WORTH_HELP", 10)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", 10)
     assert verified(logged, processes=2).code == 0
     as_superuser(
         logged.stand,
@@ -61,7 +61,7 @@ def test_processes_side_by_side_find_what_one_finds(logged, monkeypatch):
 
 @pytest.mark.parametrize("many", [10, 10_000])
 def test_times_that_no_program_reads_are_told_whoever_reads_them(logged, monkeypatch, capfd, many):
-    monkeypatch.setattr(streams, "WORTH_HELP", many)
+    monkeypatch.setattr(streams, "MIN_EVENTS_FOR_WORKERS", many)
     as_superuser(
         logged.stand,
         "update ledger.events set recorded_at = 'infinity' where notification_id = 9",

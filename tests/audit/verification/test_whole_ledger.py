@@ -376,14 +376,14 @@ def test_a_regulation_shipped_with_another_text_than_a_season_adopted(stand, ado
     assert ANOTHER_TEXT in finding.says
     assert shipped in finding.says
     assert "văn bản kèm chương trình này đã khác" in finding.says
-    assert not finding.stops
+    assert not finding.blocks_startup
 
 
 def test_a_regulation_that_is_shipped_no_more(stand, adopted):
     adopted(ANOTHER_TEXT, name="ha-noi-2030")
     (finding,) = check_ledger(stand.owner)
     assert "không kèm quy định đó" in finding.says
-    assert not finding.stops
+    assert not finding.blocks_startup
 
 
 def test_an_adoption_is_compared_however_long_ago_it_was(stand, adopted):
@@ -394,7 +394,7 @@ def test_an_adoption_is_compared_however_long_ago_it_was(stand, adopted):
 
 def test_what_is_wrong_with_the_ledger_itself_stops_the_service(sound, found):
     found("delete from ledger.events where notification_id = 6")
-    assert all(finding.stops for finding in check_ledger(sound.owner))
+    assert all(finding.blocks_startup for finding in check_ledger(sound.owner))
 
 
 def test_a_ledger_that_is_not_there_cannot_be_checked():

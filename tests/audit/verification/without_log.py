@@ -4,5 +4,5 @@ from ledger.audit.verification import Request, verify_ledger
 
 
 def check_ledger(conninfo, apps, **options):
-    request = Request(conninfo=conninfo, apps=apps, every_form=True, processes=0, **options)
+    request = Request(conninfo=conninfo, apps=apps, always_check_form=True, processes=0, **options)
     return verify_ledger(request).findings

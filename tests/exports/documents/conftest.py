@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.exports.documents.drawing import Drawing
+from ledger.exports.documents.document_builder import DocumentBuilder
 from ledger.exports.documents.office import OfficeSettings
 from tests.pages.conftest import told  # noqa: F401 — a fixture
 
@@ -12,4 +12,4 @@ OFFICE = OfficeSettings(symbol="CTĐ", place="Mẫu", signer="Nguyễn Văn Mẫ
 @pytest.fixture
 def drawing(told):  # noqa: F811
     """Draws the papers of the season as it is at its end, for an office that typed something."""
-    return Drawing(told.ledger, "2024", lambda _: OFFICE)
+    return DocumentBuilder(told.ledger, "2024", lambda _: OFFICE)

@@ -5,4 +5,4 @@ from ledger.desk.signing import papers
 
 def made_again(ledger, paper):
     drawn = papers._as_issued(ledger, paper, paper.position)
-    return papers.render_pdf(drawn.paper(paper.wanted, paper.typed), drawn.at)
+    return papers.render_pdf(drawn.paper(paper.request, paper.typed), drawn.recorded_at)

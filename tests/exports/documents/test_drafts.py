@@ -11,8 +11,8 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.desk.signing import letterheads, papers
-from ledger.desk.signing.paper_drafts import STAND_IN, paper_field, rehearse_draft
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.desk.signing.paper_drafts import PLACEHOLDER_PAPER, paper_field, rehearse_draft
+from ledger.exports.documents.document_builder import PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.refusals import NotAllowed, Refused
@@ -77,7 +77,7 @@ def test_a_draft_records_nothing_and_says_what_the_paper_says_after_its_act(hear
         assert (wanted.kind, ledger.journal.head()) == (kind, head)
         words = " ".join(texts(before))
         assert says in words, kind
-        assert STAND_IN.printed not in words, kind
+        assert PLACEHOLDER_PAPER.printed not in words, kind
         assert f"đến hết sự kiện số {head[0]}," in before.proof
         if kind is not PaperKind.MINUTES:  # which tell the day of their meeting
             ledger.today = partial(add, ledger.today(), timedelta(days=1))
@@ -120,7 +120,10 @@ def test_the_decision_on_grades_is_drafted_for_the_body_that_will_decide(office)
     before = drawing.paper(wanted)
     alone = ACTIONS["grade.decide"].body(grade="XUAT-SAC")
     of_one = rehearse_draft(ledger, "grade.decide", ward.of(small.A), alone, COUNCIL)
-    assert papers.drawing(ledger, small.SEASON, coming=of_one.coming).paper(of_one.wanted) == before
+    assert (
+        papers.drawing(ledger, small.SEASON, coming=of_one.pending_events).paper(of_one.request)
+        == before
+    )
     ward.put(act, COUNCIL, lines=lines, document=SIGNED, **small.C1)
     assert papers.drawing(ledger, small.SEASON).paper(wanted).parts == before.parts
 
@@ -361,6 +364,6 @@ def test_the_command_draws_from_the_body_of_an_act(heard, thidua, tmp_path):
     assert thidua(heard, *words, *who, given=json.dumps(GRANTED))[0] == 0
     assert "Phường PX01" in words_of((tmp_path / "qd.docx").read_bytes())
     assert (
-        WantedPaper(PaperKind.AWARD_DECISION, "HD")
-        not in papers.drawing(heard.stand.ledger, "2024").of_proceedings()
+        PaperRequest(PaperKind.AWARD_DECISION, "HD")
+        not in papers.drawing(heard.stand.ledger, "2024").proceedings_requests()
     )

@@ -6,7 +6,7 @@ from hashlib import sha256
 import pytest
 
 from ledger.desk.signing import papers
-from ledger.exports.documents.drawing import WantedPaper
+from ledger.exports.documents.document_builder import PaperRequest
 from ledger.exports.documents.kinds import PERIODIC_REPORTS, PaperKind
 from ledger.exports.documents.office import Particulars
 from ledger.exports.documents.printing import render_pdf
@@ -22,7 +22,7 @@ from tests.regulations.ward import SCHOOLS, SEASON, under
 
 __all__ = ["head", "office", "template"]
 
-HALF, YEAR = (WantedPaper(kind, "C1") for kind in PERIODIC_REPORTS)
+HALF, YEAR = (PaperRequest(kind, "C1") for kind in PERIODIC_REPORTS)
 C1 = {"season": "2024", "cluster": "C1"}
 
 
@@ -123,10 +123,10 @@ def test_a_cluster_without_members_gets_a_draft_too(office, kind):
         council="HD", from_day=FIRST, document=PAPER,
     )  # fmt: skip
     drawing = papers.drawing(office.stand.ledger, "2024")
-    paper = drawing.paper(WantedPaper(kind, "C9"))
+    paper = drawing.paper(PaperRequest(kind, "C9"))
     assert "Cụm thi đua số 9 không có đơn vị thành viên." in texts(paper)
     assert texts(paper).count("[Cần viết thêm:") == 5
-    assert (render_pdf(paper, drawing.at)[:4], render_docx(paper)[:2]) == (b"%PDF", b"PK")
+    assert (render_pdf(paper, drawing.recorded_at)[:4], render_docx(paper)[:2]) == (b"%PDF", b"PK")
 
 
 def test_an_issued_report_is_the_same_on_a_later_day(office, head):

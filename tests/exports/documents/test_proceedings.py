@@ -13,8 +13,8 @@ from pypdf import PdfReader
 
 from ledger.desk.forms.known_documents import known_documents
 from ledger.desk.signing import letterheads, paper_drafts, papers
-from ledger.exports.documents.drawing import Drawing, WantedPaper
-from ledger.exports.documents.kinds import OF_PROCEEDINGS, PaperKind
+from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
+from ledger.exports.documents.kinds import PROCEEDINGS_PAPERS, PaperKind
 from ledger.exports.documents.office import OfficeSettings, Particulars
 from ledger.exports.documents.parts import Closing
 from ledger.exports.documents.printing import render_pdf
@@ -61,12 +61,12 @@ PERSONS = {
     "TVHD-03": ("Đỗ Quang Mẫu", "Chánh Văn phòng"),
     "TVHD-04": ("Vũ Lan Mẫu", "Chủ tịch Ủy ban Mặt trận Tổ quốc phường"),
 }
-MINUTES = WantedPaper(PaperKind.COUNCIL_MINUTES, "PH")
-COUNT = WantedPaper(PaperKind.BALLOT_RECORD, "CO-TP")
-RULING = WantedPaper(PaperKind.DISPUTE_DECISION, "YK")
-GRADING = WantedPaper(PaperKind.GRADE_DECISION, "C1")
-AWARDING = WantedPaper(PaperKind.AWARD_DECISION, "HD")
-UPWARD = WantedPaper(PaperKind.UPWARD_PROPOSAL, "HD")
+MINUTES = PaperRequest(PaperKind.COUNCIL_MINUTES, "PH")
+COUNT = PaperRequest(PaperKind.BALLOT_RECORD, "CO-TP")
+RULING = PaperRequest(PaperKind.DISPUTE_DECISION, "YK")
+GRADING = PaperRequest(PaperKind.GRADE_DECISION, "C1")
+AWARDING = PaperRequest(PaperKind.AWARD_DECISION, "HD")
+UPWARD = PaperRequest(PaperKind.UPWARD_PROPOSAL, "HD")
 
 
 def cited(text):
@@ -195,24 +195,27 @@ def signer(paper):
 
 
 def test_nothing_is_drawn_of_what_was_not_voted_or_decided(ward):
-    assert papers.drawing(ward.stand.ledger, SEASON).of_proceedings() == [MINUTES]
+    assert papers.drawing(ward.stand.ledger, SEASON).proceedings_requests() == [MINUTES]
     vote(ward, "FOR", "FOR", "AGAINST", "AGAINST")
     for wanted in (COUNT, RULING, GRADING, AWARDING, UPWARD):
         with pytest.raises(Refused, match="chưa"):
             drawn(ward, wanted)
-    for kind in OF_PROCEEDINGS:
+    for kind in PROCEEDINGS_PAPERS:
         with pytest.raises(Unknown):
-            drawn(ward, WantedPaper(kind, "TB"))
+            drawn(ward, PaperRequest(kind, "TB"))
     assert "Phương án không được thông qua" in said(ward, MINUTES)
 
 
 def test_each_paper_is_offered_and_comes_as_pdf_and_word(ended, at_desk):  # noqa: F811
     drawing = papers.drawing(ended.stand.ledger, SEASON)
-    assert drawing.of_proceedings() == [RULING, COUNT, MINUTES, GRADING, AWARDING, UPWARD]
+    assert drawing.proceedings_requests() == [RULING, COUNT, MINUTES, GRADING, AWARDING, UPWARD]
     links = " ".join(at_desk(STANDING.person).read(f"/seasons/{SEASON}/papers").links)
-    for wanted in drawing.of_proceedings():
-        paper, at = drawing.paper(wanted), f"/seasons/{SEASON}/papers/{wanted.kind}/{wanted.about}"
-        assert render_pdf(paper, drawing.at).startswith(b"%PDF-")
+    for wanted in drawing.proceedings_requests():
+        paper, at = (
+            drawing.paper(wanted),
+            f"/seasons/{SEASON}/papers/{wanted.kind}/{wanted.subject}",
+        )
+        assert render_pdf(paper, drawing.recorded_at).startswith(b"%PDF-")
         assert docx.Document(BytesIO(render_docx(paper))).paragraphs
         assert not re.search(r"TVHD|CO-TP|GK-PHUONG|meeting/|[A-Z]{3,}_", " ".join(texts(paper)))
         assert f"{at}?format=docx" in links
@@ -238,14 +241,19 @@ def in_pdf(file: bytes) -> str:
 def test_word_and_pdf_have_the_same_words_for_every_kind_of_paper(ended):
     ledger, typed = ended.stand.ledger, Particulars(number="01", date=date(2026, 12, 26))
     own = OfficeSettings(symbol="M", place="Mẫu", signer="Lê Văn Ký", maker="Đỗ Thị Lập")
-    drawing, differing = Drawing(ledger, SEASON, lambda _: own), {}
+    drawing, differing = DocumentBuilder(ledger, SEASON, lambda _: own), {}
     subjects = {
         "unit": A, "cluster": "C1", "dispute": "YK", "council": "HD", "meeting": "PH",
         "level": "CO-TP",
     }  # fmt: skip
-    for kind in (kind for kind in PaperKind if kind.trait.word):  # the others come only as PDF
-        paper = drawing.paper(WantedPaper(kind, subjects[kind.trait.about]), typed)
-        file, word = render_pdf(paper, drawing.at), docx.Document(BytesIO(render_docx(paper)))
+    for kind in (
+        kind for kind in PaperKind if kind.trait.has_word_file
+    ):  # the others come only as PDF
+        paper = drawing.paper(PaperRequest(kind, subjects[kind.trait.subject_type]), typed)
+        file, word = (
+            render_pdf(paper, drawing.recorded_at),
+            docx.Document(BytesIO(render_docx(paper))),
+        )
         in_word = "".join(run.text or "" for run in word.element.body.iter(qn("w:t")))
         # The formats break lines in different places, so only the letters are compared.
         ours, theirs = ("".join(text.split()) for text in (in_word, in_pdf(file)))
@@ -296,7 +304,7 @@ def test_issued_minutes_keep_the_names(ward):
     letterheads.save(ledger, "HD", OfficeSettings(symbol="HĐTĐKT"), STANDING)
     issued = papers.issue(ledger, SEASON, MINUTES, typed, by=STANDING)
     named, bare = (papers.drawing(ledger, SEASON, reader=one) for one in (STANDING.person, None))
-    files = [render_pdf(one.paper(MINUTES, typed), one.at) for one in (named, bare)]
+    files = [render_pdf(one.paper(MINUTES, typed), one.recorded_at) for one in (named, bare)]
     assert [sha256(file).hexdigest() == issued.sha256 for file in files] == [True, False]
     assert made_again(ledger, issued) == files[0]
 
@@ -370,7 +378,7 @@ def test_a_decision_cites_the_laws_of_its_day_and_its_digest_has_no_dates(ended)
             "Căn cứ Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022;",
         ]
     # Papers that earlier releases drafted are compared with their acts by this digest.
-    assert papers.digest_of(ended.stand.ledger, SEASON, AWARDING, ()) == (
+    assert papers.content_digest(ended.stand.ledger, SEASON, AWARDING, ()) == (
         "1ee7bb7631e50ee4bbc15b0c911303e768e94322f47714f1fb812e9b5610c2ab"
     )
 
@@ -398,12 +406,12 @@ def test_each_annex_counts_its_own_pages(ended):
         (AWARDING, DISTRICT, {"lines": [{"unit": C, "level": "GK-PHUONG", "outcome": "GRANTED"}]}),
         (UPWARD, DISTRICT, {"lines": [{"unit": C, "level": "BK-TP", "reason": "Xét thêm"}]}),
     ],
-    ids=lambda one: one.kind.value if isinstance(one, WantedPaper) else "",
+    ids=lambda one: one.kind.value if isinstance(one, PaperRequest) else "",
 )  # fmt: skip
 @pytest.mark.rotates
 def test_a_draft_has_only_its_own_lines_and_reads_the_same_once_recorded(ended, wanted, by, body):
-    sheet = paper_drafts.citing(wanted.kind).model_validate(body)
-    coming = paper_drafts.drafted_as(ended.stand.ledger, SEASON, wanted, sheet, by)
+    sheet = paper_drafts.citing_request_model(wanted.kind).model_validate(body)
+    coming = paper_drafts.rehearsed_events(ended.stand.ledger, SEASON, wanted, sheet, by)
     draft = drawn(ended, wanted, coming=coming)
     assert [row[1].split()[-1] for row in cells(draft) if len(row) > 1] == [C]
     place = C1 if wanted is GRADING else {"season": SEASON}
@@ -438,10 +446,10 @@ def test_the_committees_paper_is_issued_by_it_or_the_standing_body_and_offered_t
         papers.issue(ledger, SEASON, AWARDING, typed, by=COUNCIL)
     issued = papers.issue(ledger, SEASON, AWARDING, typed, by=STANDING)
     assert issued.office == DISTRICT.body
-    sheet = paper_drafts.citing(AWARDING.kind).model_validate(
+    sheet = paper_drafts.citing_request_model(AWARDING.kind).model_validate(
         {"lines": [{"unit": C, "level": "GK-PHUONG", "outcome": "GRANTED"}]}
     )
-    coming = paper_drafts.drafted_as(ledger, SEASON, AWARDING, sheet, DISTRICT)
+    coming = paper_drafts.rehearsed_events(ledger, SEASON, AWARDING, sheet, DISTRICT)
     with pytest.raises(Refused, match="nội dung khác"):  # as a form that is sent again
         papers.issue(ledger, SEASON, AWARDING, typed, by=STANDING, id=issued.id, coming=coming)
     assert issued.document.printed == "Quyết định số 05/QĐ-UBND ngày 26/12/2026"

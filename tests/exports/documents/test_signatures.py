@@ -17,8 +17,8 @@ from ledger.exports.documents.parts import (
     Paragraph,
     PrintedRow,
     PrintedTable,
-    head,
-    signed_ends,
+    header_row,
+    signature_ranges,
 )
 from ledger.exports.documents.word import render_docx
 
@@ -29,7 +29,7 @@ TEXT = "Một đoạn văn dài hơn hai dòng của tờ trình. " * 4
 def paper(count: int, *, table: bool):
     rows = tuple(PrintedRow((Cell(f"Mục {n}."),)) for n in range(count))
     body = [Paragraph(f"Mục {n}. {TEXT}") for n in range(count)]
-    parts = [PrintedTable((None,), head("Tên"), rows)] if table else body
+    parts = [PrintedTable((None,), header_row("Tên"), rows)] if table else body
     return LETTER.paper(title="Tờ trình", parts=(*parts, LETTER.closing("Kính trình")))
 
 
@@ -41,7 +41,7 @@ MARKING = r"""
 
 def pages_of(printing) -> dict[str, int]:
     """Return the page on which the template sets each item and the signer."""
-    data = json.dumps({**asdict(printing), "signed_ends": signed_ends(printing.parts)})
+    data = json.dumps({**asdict(printing), "signed_ends": signature_ranges(printing.parts)})
     seen = typst.query(
         MARKING.encode(), "<seen>", field="value", root=Path(documents.__file__).parent / "templates",
         font_paths=[FONTS], ignore_system_fonts=True, sys_inputs={"data": data},

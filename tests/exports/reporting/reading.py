@@ -6,7 +6,7 @@ from uuid import uuid4
 import psycopg
 from psycopg.sql import SQL
 
-from ledger.exports.reporting.layout import OF_FEEDS
+from ledger.exports.reporting.layout import FEED_TABLES
 from ledger.questions.reporting.feeds import FEEDS, whole_feed
 
 LOG = "thidua.example.vn/thu"
@@ -21,7 +21,7 @@ def ask(address, query, *given):
 def copied(address, log=LOG):
     """The rows of a log in the tables, written as the feeds write them."""
     tables = {}
-    for table in OF_FEEDS:
+    for table in FEED_TABLES:
         query = SQL("select (to_jsonb(t) - 'log')::text from {} t where log = %s")
         rows = ask(address, query.format(table.identifier), log)
         tables[table.name] = {frozenset(json.loads(r, parse_float=str).items()) for (r,) in rows}
@@ -30,10 +30,12 @@ def copied(address, log=LOG):
 
 def fed(ledger, as_of=None):
     tables = {}
-    for table in OF_FEEDS:
+    for table in FEED_TABLES:
         with whole_feed(ledger, table.name, as_of=as_of) as whole:
             rows = (row for row in whole.rows if not FEEDS[table.name].is_deleted(row))
-            tables[table.name] = {frozenset((n, row[n]) for n in table.names[1:]) for row in rows}
+            tables[table.name] = {
+                frozenset((n, row[n]) for n in table.column_names[1:]) for row in rows
+            }
     return tables
 
 

@@ -66,11 +66,11 @@ def test_a_new_topic_gets_a_kind_of_fact_or_is_left_out_on_purpose():
 
 @pytest.mark.parametrize("feed", SERVED)
 def test_a_column_of_text_declares_its_codes_unless_offices_choose_them(feed):
-    texts = [c for c in SERVED[feed].declared if c.type == "text" and not c.personal]
+    texts = [c for c in SERVED[feed].column_definitions if c.type == "text" and not c.personal]
     undeclared = {c.name for c in texts if not (c.codes or c.name.endswith("_name"))}
     assert undeclared - {*OPEN.split(), *WORDS.split()} == set()
     codes = {column.name: column.codes for column in texts}
-    for of, naming in (column.names for column in texts if column.names):
+    for of, naming in (column.name_source for column in texts if column.name_source):
         assert naming or (codes[of] and all(codes[of].values())), of
 
 
@@ -80,7 +80,9 @@ def test_every_description_of_a_column_has_its_codes():
         SERVED.values(), data_package()["resources"], row_schemas().values(), strict=True
     )
     for shape, resource, schema in described:
-        for column, field in zip(shape.declared, resource["schema"]["fields"], strict=True):
+        for column, field in zip(
+            shape.column_definitions, resource["schema"]["fields"], strict=True
+        ):
             codes, shown = [*column.codes], schema["properties"][column.name]
             assert shown.get("x-codes", []) == codes
             assert {*codes} <= {*re.findall(r"[\w.-]*\w", field["description"])}

@@ -7,7 +7,7 @@ import pytest
 
 from api.main import _reports
 from ledger.demo import seed
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.importing.season_files import init
 from ledger.operations import bootstrap
 from ledger.operations.bootstrap import Addresses, keyring

@@ -14,7 +14,7 @@ from starlette.testclient import TestClient
 from ledger.accounts.passes.secret import issue
 from ledger.demo.persons import ADMIN, STANDING
 from ledger.exports.reporting import access
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.kernel.actors import Actor, Role
 from ledger.questions.awarding.award_register import award_register
 from tests import server
@@ -55,7 +55,7 @@ def reader(postgres, ledger):
     """A reader's address of a database that both ledgers feed."""
     with server.database(postgres) as owner:
         for log in LOGS:
-            access.admit(owner, log, writer := role())
+            access.admit_writer(owner, log, writer := role())
             with closing(ReportKeeper(ledger, make_conninfo(owner, user=writer), log=log)) as one:
                 one.catch_up()
         access.make_reader(owner, name := role())

@@ -10,12 +10,13 @@ from eventsourcing.persistence import ProgrammingError
 from psycopg.conninfo import make_conninfo
 from psycopg.sql import SQL, Identifier
 
-from ledger.exports.reporting import access, keeping
-from ledger.exports.reporting.keeping import ReportKeeper
-from ledger.exports.reporting.layout import TABLES, extend
+from ledger.exports.reporting import access
+from ledger.exports.reporting import keeper as keeping
+from ledger.exports.reporting.keeper import ReportKeeper
+from ledger.exports.reporting.layout import TABLES, extend_schema
 from ledger.journal import recorder
 from ledger.journal.server.addresses import address_for
-from ledger.journal.server.programs import MendFirst, Programs
+from ledger.journal.server.programs import Programs, SetupProblem
 from ledger.operations.bootstrap import prepare, rebuild
 from ledger.questions.reporting.feeds import FEEDS
 from ledger.settings import Settings
@@ -62,8 +63,10 @@ def test_neither_a_person_nor_a_reason_is_there_so_erasure_has_nothing_to_do(dis
         assert copied(stand.owner)["eligibility"]
         for text in (NAME, OF["person"], STANDING.person, LAW["reason"]):
             assert text not in str(every)
-    personal = {(n, c.name) for n, feed in FEEDS.items() for c in feed.declared if c.personal}
-    assert not personal & {(table.name, name) for table in TABLES for name in table.names}
+    personal = {
+        (n, c.name) for n, feed in FEEDS.items() for c in feed.column_definitions if c.personal
+    }
+    assert not personal & {(table.name, name) for table in TABLES for name in table.column_names}
 
 
 def test_a_fact_brings_rows_and_its_declared_error_deletes_them(office):
@@ -131,7 +134,7 @@ def test_an_open_transaction_delays_a_new_column_but_neither_the_start_nor_the_r
 
 def test_an_office_s_own_table_of_the_same_name_is_left_alone(stand):
     ask(stand.owner, "drop table reports.awards; create table reports.awards as select 'x' as log")
-    (obstacle,) = extend(stand.owner, home=True)
+    (obstacle,) = extend_schema(stand.owner, home=True)
     assert obstacle.startswith("awards: ")
     catch_up(stand, log="x")
     assert ask(stand.owner, "table reports.awards") == [("x",)]
@@ -153,7 +156,7 @@ def test_a_reader_reads_reports_later_tables_too_and_nothing_else(disciplined):
     assert reached == [("reports", "select")]
     assert access.make_reader(stand.owner, name) is None
     for refused in ("thidua_app", "thidua", "pg_x", "", "x" * 64):
-        with pytest.raises(MendFirst):
+        with pytest.raises(SetupProblem):
             access.make_reader(stand.owner, refused)
 
 
@@ -175,7 +178,7 @@ def test_a_keeper_that_alone_cannot_connect_is_told_after_a_while(stand, monkeyp
     name = role()
     ask(stand.owner, SQL("create role {} login connection limit 0").format(Identifier(name)))
     monkeypatch.setattr(recorder, "POOL_WAIT_SECONDS", 0.05)
-    monkeypatch.setattr(keeping, "AWAY_SECONDS", 0.2)
+    monkeypatch.setattr(keeping, "OUTAGE_GRACE_SECONDS", 0.2)
     address, ends = make_conninfo(stand.service, user=name), time.monotonic() + 30
     with ReportKeeper(stand.ledger, address, owner=stand.owner) as keeper:
         while (says := keeper.trouble()) is None and time.monotonic() < ends:
@@ -187,15 +190,15 @@ def test_in_a_shared_database_a_ledger_reaches_its_own_rows_only(disciplined, po
     stand, roles = disciplined.stand, {LOG: role(), OTHER: role()}
     with server.database(postgres) as owner:
         writers = {
-            log: address_for(owner, name, access.admit(owner, log, name))
+            log: address_for(owner, name, access.admit_writer(owner, log, name))
             for log, name in roles.items()
         }
         ask(owner, "drop table reports.eligibility")
-        assert extend(owner) == []  # a later release's table is guarded too
+        assert extend_schema(owner) == []  # a later release's table is guarded too
         for log, address in writers.items():
             catch_up(stand, address, log)
-        with pytest.raises(MendFirst):
-            access.admit(owner, OTHER, roles[LOG])
+        with pytest.raises(SetupProblem):
+            access.admit_writer(owner, OTHER, roles[LOG])
         with pytest.raises(ProgrammingError, match="row-level security"):
             catch_up(stand, writers[LOG], OTHER)
         with pytest.raises(psycopg.errors.InsufficientPrivilege):
@@ -213,11 +216,13 @@ def test_a_ledger_does_not_reach_the_rows_of_a_guest_in_its_own_database(stand):
     name = role()
     with psycopg.connect(stand.owner) as reader:
         reader.execute("table reports.scores")
-        with pytest.raises(MendFirst, match="chạy lại"):
-            access.admit(stand.owner, OTHER, name)
+        with pytest.raises(SetupProblem, match="chạy lại"):
+            access.admit_writer(stand.owner, OTHER, name)
     assert ask(stand.owner, "select 1 from reports.writers where log = %s", OTHER) == []
     assert ask(stand.owner, "select 1 from pg_roles where rolname = %s", name) == []
-    catch_up(stand, address_for(stand.owner, name, access.admit(stand.owner, OTHER, name)), OTHER)
+    catch_up(
+        stand, address_for(stand.owner, name, access.admit_writer(stand.owner, OTHER, name)), OTHER
+    )
     catch_up(stand)
     assert ask(stand.service, "select log from reports.sources") == [(LOG,)]
     assert len(ask(stand.owner, "table reports.sources")) == 2
@@ -230,7 +235,7 @@ def test_an_owner_who_may_not_create_roles_is_told_what_to_ask_for(postgres):
         given = SQL("create role {0} login; alter database {1} owner to {0}")
         ask(superuser, given.format(Identifier(boss), Identifier(database)))
         owner = make_conninfo(superuser, user=boss)
-        with pytest.raises(MendFirst, match=f'create role "{name}" login'):
+        with pytest.raises(SetupProblem, match=f'create role "{name}" login'):
             access.make_reader(owner, name)
         ask(superuser, SQL("create role {} login").format(Identifier(name)))
         assert access.make_reader(owner, name) is None

@@ -21,12 +21,12 @@ from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.demo.persons import ADMIN, CLERK, SECRETARY
 from ledger.exports.reporting import access
-from ledger.exports.reporting.keeping import ReportKeeper
+from ledger.exports.reporting.keeper import ReportKeeper
 from ledger.exports.season_reports.query import ReportBasis
 from ledger.questions.awarding.eligibility import eligibility
-from ledger.questions.awarding.obstacles import AGAINST
+from ledger.questions.awarding.obstacles import ADVERSE_EFFECTS
 from ledger.questions.awarding.unit_result import unit_result
-from ledger.questions.cuts import moment
+from ledger.questions.cuts import parse_moment
 from ledger.questions.disagreements.complaint import complaint
 from ledger.questions.disagreements.dispute_list import disputes
 from ledger.questions.scoring.explanation import explanation
@@ -93,7 +93,8 @@ def of_pages(ledger, season):
             (card.unit,)
             for card in cards
             for verdict in eligibility(ledger, season, card.unit).verdicts
-            if {f.ground for f in verdict.findings if f.effect in AGAINST} == {"PARTY_RATING"}
+            if {f.ground for f in verdict.findings if f.effect in ADVERSE_EFFECTS}
+            == {"PARTY_RATING"}
         },
         3: summed(deductions).items(),
         4: [
@@ -120,7 +121,9 @@ def of_pages(ledger, season):
             for r in ReportBasis(ledger, "NAM-NAY", None, None).clusters()
             if r.compared
         ],
-        11: [(r.unit, r.points) for r in ReportBasis(ledger, "2024", moment(DAY), None).units()],
+        11: [
+            (r.unit, r.points) for r in ReportBasis(ledger, "2024", parse_moment(DAY), None).units()
+        ],
         12: summed((r.criterion_name, r.lost) for r in report.losses()).most_common(1),
     }
 
@@ -176,7 +179,7 @@ def test_the_twelve_answers_are_those_of_the_pages(postgres, template, tmp_path)
         server.database(postgres) as owner,
         served(application(ledger)) as address,
     ):
-        access.admit(owner, LOG, writer := role())
+        access.admit_writer(owner, LOG, writer := role())
         env = os.environ | {"SO": address, "KHOA": issue(ledger, "dlt", by=ADMIN.actor()).secret}
 
         def load(*day):
@@ -205,7 +208,7 @@ def test_the_twelve_answers_are_those_of_the_pages(postgres, template, tmp_path)
                 assert said.fetchall() == [(unit_result(ledger, "2024", "PA").says,)]
             return len(pages[2]), dict(pages[3])["UBND quận Mẫu"], pages[7], len(pages[8])
 
-        then = ReportBasis(ledger, "2024", moment("2024-12-21"), None).disagreements()
+        then = ReportBasis(ledger, "2024", parse_moment("2024-12-21"), None).disagreements()
         assert [(row.ending, row.days) for row in then] == [("OPEN", 2)]
         load(DAY)
         assert compared() == (11, 14, [("YK-01", 3, 4)], 0)

@@ -8,7 +8,7 @@ from ledger.exports.workbooks.criteria_table import ABSENT, CriteriaTable
 from ledger.exports.workbooks.sheet import workbook
 from ledger.questions.scoring.card_results import CardResult
 from ledger.questions.scoring.scorecard import LayerPoints, LineTold, ScorecardTold
-from ledger.rulebook.scale import Rescaling, Summing
+from ledger.rulebook.scale import Rescaling, TotalCalculator
 from tests.spreadsheet import Computed
 
 TREE = (
@@ -33,8 +33,8 @@ def card(points, rescaling=None):
         if kind is None or code in figures
     ]  # fmt: skip
     total, whole = (
-        Summing(rescaling=rescaling).total(figures),
-        Summing(rescaling=rescaling).uncut(figures),
+        TotalCalculator(rescaling=rescaling).total(figures),
+        TotalCalculator(rescaling=rescaling).unclamped_total(figures),
     )
     view = ScorecardTold.model_construct(
         lines=tuple(lines),

@@ -10,10 +10,10 @@ import pytest
 from ledger.exports.workbooks.rule_formulas import points_formula
 from ledger.exports.workbooks.sheet import workbook
 from ledger.kernel.refusals import Refused
-from ledger.rulebook.formulas import Measured
+from ledger.rulebook.formulas import FormulaInput
 from ledger.rulebook.leaf import Leaf
 from ledger.tables.files.opening import open_sheets
-from ledger.tables.scores.issued import Issued
+from ledger.tables.scores.reference_data import ReferenceData
 from ledger.tables.scores.score_forms import find_self_scores
 from tests.exports.workbooks.form import CRITERIA, FILLED, POINTS, form
 from tests.spreadsheet import worked_out
@@ -25,7 +25,7 @@ OPEN = {"D": "result", "E": "points", "F": "evidence", "G": "note"}
 
 def read(name, content, season="2024", version=2):
     units = {"PA": "UBND phường Mẫu A"}
-    issued = Issued(units, lambda _: CRITERIA, season, lambda _: version)
+    issued = ReferenceData(units, lambda _: CRITERIA, season, lambda _: version)
     return find_self_scores(open_sheets(name, content), issued)
 
 
@@ -104,7 +104,7 @@ def test_points_are_computed_as_the_ledger_computes_them(code, typed):
     leaf = Leaf(criterion.type, criterion.max, "SELF", rule=criterion.rule)
     formula = points_formula(leaf.rule, leaf, "CELL", "PA").removeprefix("=")
     try:
-        points, _ = leaf.resolve_points(code, None, Measured("PA", typed))
+        points, _ = leaf.resolve_points(code, None, FormulaInput("PA", typed))
     except Refused:
         return  # a part of an occurrence, which the cell does not accept either
     assert worked_out(formula.replace("CELL", typed)) == float(points)

@@ -122,7 +122,7 @@ def test_one_list_gives_everything_and_a_later_one_only_the_difference(ledger, t
     again = clerk.client.post(f"{OWN}/unit-list", files={"file": ("a", template)}, headers=HTML)
     assert "không phải ghi thêm gì" in again.text
 
-    before, account = head(ledger), local_accounts.own(ledger, person)
+    before, account = head(ledger), local_accounts.local_account_of(ledger, person)
     later = """Trường Sen;Khối Trường học;Phó;Lê Thị Mẫu;khac@sen.example;
 Trường Mai;Khối Trường học;Trưởng;;;
 Truong Dao;Khối Cơ quan;;;;
@@ -133,14 +133,14 @@ Truong Dao;Khối Cơ quan;;;;
     assert "vẫn giữ nguyên: Phòng Kinh tế" in shown
     assert "không gửi lời mời đến khac@sen.example" in shown
     clerk.press("Ghi vào sổ")
-    assert [r.topic for r in ledger.journal.chosen(range(before + 1, head(ledger) + 1))] == [
+    assert [r.topic for r in ledger.journal.events_at(range(before + 1, head(ledger) + 1))] == [
         "cluster.member-left.v1",
         "cluster.member-admitted.v1",
         *["cluster.leadership-ended.v1"] * 2,
         *["cluster.leadership-assigned.v1"] * 2,
         "overruling.noted.v1",
     ]
-    assert local_accounts.own(ledger, person) == account
+    assert local_accounts.local_account_of(ledger, person) == account
     assert (local_accounts.email_of(ledger, person), letters.due(ledger)) == ("mau@sen.example", [])
 
 
@@ -207,15 +207,17 @@ def test_people_are_added_in_one_step_and_hand_over_with_their_drafts(ledger, mo
 
     old = code_of(ledger, "Lê Thị Mẫu")
     by = Actor(person=old, body="VH", role=Role.STANDING_BODY)
-    draft = forms.keep(ledger, by=by, act="unit.register", place={}, typed=[("name", "Tổ Một")])
+    draft = forms.save_form(
+        ledger, by=by, act="unit.register", place={}, typed=[("name", "Tổ Một")]
+    )
     assert "NG-" not in clerk.open(f"{ADMIN}/roles")
     clerk.click("Bàn giao việc của Lê Thị Mẫu")
     assert "Lời mời cho Phạm Kế Nhiệm" in clerk.press("Bàn giao", {"name": "Phạm Kế Nhiệm"})
     new = code_of(ledger, "Phạm Kế Nhiệm")
     assert [b.to_day for b in roles_of(ledger, old).bindings] == [TODAY]
     assert roles_of(ledger, new).holds("VH", Role.STANDING_BODY, TODAY)
-    assert [(f.id, f.typed) for f in forms.waiting(ledger, new)] == [(draft.id, draft.typed)]
-    assert forms.waiting(ledger, old) == []
+    assert [(f.id, f.typed) for f in forms.pending_forms(ledger, new)] == [(draft.id, draft.typed)]
+    assert forms.pending_forms(ledger, old) == []
 
     to_nobody = {"role.VH:ADMIN": "1", "successor": "p-clerk"}
     refused = clerk.client.post(f"{ADMIN}/people/p-vh/successor", data=to_nobody, headers=HTML)

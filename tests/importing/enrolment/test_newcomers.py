@@ -9,7 +9,7 @@ from ledger.accounts import local_accounts
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.desk.forms.choices import Choices
-from ledger.importing.enrolment.officials import Enrolling, Inviting, Newcomer, enrol
+from ledger.importing.enrolment.officials import EnrolmentPlan, InvitationSettings, Newcomer, enrol
 from ledger.kernel.actors import Role
 from ledger.kernel.refusals import Conflict, Refused
 from ledger.mail import letters
@@ -19,7 +19,7 @@ from tests.importing.enrolment.test_enrolling import TODAY, actor, ledger
 
 __all__ = ["ledger"]
 
-ADMIN, BY_MAIL = actor(Role.ADMIN), Inviting("https://thidua.example.vn", by_mail=True)
+ADMIN, BY_MAIL = actor(Role.ADMIN), InvitationSettings("https://thidua.example.vn", by_mail=True)
 MAU = Newcomer("Lê Thị Mẫu", "mau@phuong.example", "VH", Role.STANDING_BODY)
 
 
@@ -33,7 +33,7 @@ def test_somebody_who_begins_later_is_added_once(ledger):
 
 
 def test_an_overtaken_enrolment_leaves_no_name_account_or_letter(ledger):
-    overtaken = Enrolling(ledger, ADMIN)
+    overtaken = EnrolmentPlan(ledger, ADMIN)
     overtaken.add(MAU, TODAY)
     enrol(ledger, [MAU], by=ADMIN, from_day=TODAY, inviting=BY_MAIL)
     with pytest.raises(Conflict):

@@ -86,7 +86,7 @@ def faults(ledger, directory):
 
 def unjudged(ledger, directory):
     """What loading a directory says could not be judged; nothing may be recorded."""
-    return [str(note) for note in refused(ledger, directory).unjudged]
+    return [str(note) for note in refused(ledger, directory).skipped_checks]
 
 
 def refused(ledger, directory):

@@ -360,7 +360,7 @@ def test_what_did_not_apply_to_a_unit_of_the_group_still_does_not(founded, direc
     )
     load(founded, directory(season=season, units=office.UNITS + JOINING, self_scores=header))
     criteria = state(founded, CriteriaSet, "criteria/2024/K2/TH")
-    assert criteria.latest == 2
+    assert criteria.latest_version == 2
     assert criteria.leaves("TH01")["II"].full_marks
     assert not criteria.leaves("TH02")["II"].full_marks
     marked = founded.journal.history("criteria/2024/K2/TH")[-1]

@@ -182,6 +182,6 @@ def test_what_could_not_be_judged_follows_the_faults(untouched, directory):
     refused = office.refused(untouched, directory(units=None))
     assert str(refused).splitlines() == [
         *(str(fault) for fault in refused.faults),
-        *(str(note) for note in refused.unjudged),
+        *(str(note) for note in refused.skipped_checks),
     ]
-    assert refused.unjudged
+    assert refused.skipped_checks

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ledger.acts.judging import rehearsing
+from ledger.acts.dry_runs import preview_ledger
 from ledger.importing.season_files import FaultyFiles, season_load
 from ledger.importing.season_files.files import read_files
 from ledger.tables.answers import Answers, Preview
@@ -77,7 +77,7 @@ def test_a_unit_under_a_second_code_and_another_way_to_write_it_is_asked_about(
 
     def loading(answer):
         answers = Answers(chosen=((fault.question, answer),))
-        return season_load(rehearsing(ledger), files, by=OFFICER, answers=answers)
+        return season_load(preview_ledger(ledger), files, by=OFFICER, answers=answers)
 
     with pytest.raises(FaultyFiles, match="hãy dùng mã MN01"):
         loading("MN01")
@@ -92,7 +92,7 @@ def test_a_cluster_written_in_another_way_is_asked_about(loaded, directory):
 
 def asked_on_a_page(ledger, files):
     with pytest.raises(FaultyFiles) as caught:
-        season_load(rehearsing(ledger), files, by=OFFICER, answers=Answers(preview=Preview()))
+        season_load(preview_ledger(ledger), files, by=OFFICER, answers=Answers(preview=Preview()))
     return caught.value.faults
 
 
@@ -103,6 +103,6 @@ def asked_on_a_page(ledger, files):
 def test_like_names_with_own_codes_are_two_units_with_a_warning(loaded, directory, other, preview):
     more = f"MN08,Mẫu Thạnh,K2,2024-01-01,,MN\nMN09,{other},K2,2024-01-01,,MN\n"
     files, answers = directory(units=UNITS + more), Answers(preview=preview)
-    done = season_load(rehearsing(loaded.ledger), files, by=OFFICER, answers=answers)
+    done = season_load(preview_ledger(loaded.ledger), files, by=OFFICER, answers=answers)
     assert {"unit/MN08", "unit/MN09"} <= {event.stream for event in done.events}
     assert any("dù giống «Mẫu Thạnh»" in says for says in done.remarks)

@@ -10,7 +10,7 @@ from ledger.acts.submitting import put
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.scorecard import LineRecomputed, RecomputationFlagged, Scorecard
 from ledger.importing.season_files import recording, season_load
-from ledger.importing.season_files.rules import a_rule
+from ledger.importing.season_files.scoring_rules import a_rule
 from ledger.journal.journal import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import Conflict

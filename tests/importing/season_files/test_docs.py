@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from ledger.importing.season_files.files import LAYOUTS, _season
+from ledger.importing.season_files.files import LAYOUTS
+from ledger.importing.season_files.season_toml import parse_season_toml
 from ledger.tables.table import read_table as read
 
 PAPER = Path(__file__).resolve().parents[3] / "docs" / "office" / "season-files.md"
@@ -21,7 +22,7 @@ def test_the_examples_are_read_without_a_fault(layout):
 
 
 def test_the_example_of_the_season_is_read_without_a_fault():
-    _, faults = _season(EXAMPLES["season.toml"].encode())
+    _, faults = parse_season_toml(EXAMPLES["season.toml"].encode())
     assert faults == []
 
 

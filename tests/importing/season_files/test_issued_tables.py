@@ -5,13 +5,13 @@ from datetime import date
 
 import pytest
 
-from ledger.importing.documents import KINDS
+from ledger.importing.documents import FILE_KINDS
 from ledger.importing.season_files import FaultyFiles, season_load
 from ledger.importing.season_files.files import CRITERIA, criterion_of, find_files, read_files
-from ledger.importing.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
+from ledger.importing.season_files.printed_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.tables import Answers, open_sheets
 from ledger.tables.faults import questions_of
-from ledger.tables.scores.printed_sums import is_doubt
+from ledger.tables.scores.printed_sums import is_warning
 from ledger.tables.table import read_sheets
 from tests.importing.season_files.office import OFFICER
 from tests.importing.season_files.test_kept_files import SUMS, folder, load, sums
@@ -79,7 +79,7 @@ def test_a_default_is_named_also_where_only_some_cells_are_empty(tmp_path):
 
 
 def test_the_loader_takes_each_heading_of_criteria_that_the_page_takes_and_the_reverse():
-    on_page = {c.name: {c.name, *c.headings} for c in KINDS["criteria.issue"].columns}
+    on_page = {c.name: {c.name, *c.headings} for c in FILE_KINDS["criteria.issue"].columns}
     in_folder = {c.name: {c.name, *c.headings} for c in CRITERIA.columns}
     assert in_folder.keys() - on_page.keys() == {"cluster", "group"}
     assert on_page == {name: in_folder[name] for name in on_page}
@@ -167,7 +167,7 @@ def test_an_unknown_column_of_numbers_and_rows_without_one_are_each_asked_about_
 
 def test_a_criterion_without_a_maximum_is_named_at_once():
     _, table = tree([("STT", "Nội dung", "Điểm chuẩn"), ("I", "Thu", "9"), ("II", "Điểm trừ", "")])
-    assert [*filter(is_doubt, table.remarks)] == [
+    assert [*filter(is_warning, table.remarks)] == [
         "mục II «Điểm trừ» không ghi điểm tối đa, nếu có giới hạn thì hãy xem lại"
     ]
 

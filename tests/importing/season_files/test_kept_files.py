@@ -8,7 +8,7 @@ import pytest
 
 from ledger.aggregates.scorecard import Scorecard
 from ledger.importing.season_files import FaultyFiles, season_load
-from ledger.importing.season_files.comparing import compare_summary
+from ledger.importing.season_files.summary_comparison import compare_summary
 from ledger.questions.scoring.standings import standings
 from ledger.tables import Answers
 from tests.importing.season_files.office import (
@@ -172,7 +172,7 @@ def test_a_clusters_summary_is_compared_with_the_ledger(founded):
     head = founded.ledger.journal.head()
     found = compare_summary(founded.ledger, "2024", "CF00", summary.name, summary.read_bytes())
     assert founded.ledger.journal.head() == head
-    assert found.strangers == ()
+    assert not any("là đơn vị nào" in reason for reason in found.uncompared)
     told = found.words().splitlines()
     assert (
         told[0] == "5 số khớp, 10 số lệch với sổ cái, 29 số sổ cái chưa có, 8 chỗ chưa đối chiếu."

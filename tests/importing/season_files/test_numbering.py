@@ -2,7 +2,7 @@
 
 import pytest
 
-from ledger.importing.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
+from ledger.importing.season_files.printed_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.tables import open_sheets
 from ledger.tables.answers import Answers, Preview
 from ledger.tables.headings import number_and_words

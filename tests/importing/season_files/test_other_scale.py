@@ -40,7 +40,7 @@ def test_a_table_with_a_cap_and_a_bonus_over_plan_is_loaded_once(founded, tmp_pa
     with pytest.raises(FaultyFiles) as refused:
         season_load(ledger, office.write(tmp_path / "short", **short), by=OFFICER, on=today)
     (fault,) = refused.value.faults
-    assert f"là 99,00, phải là 100,00 ({rules.cited(rules.scale.clause)})" in str(fault)
+    assert f"là 99,00, phải là 100,00 ({rules.citation(rules.scale.clause)})" in str(fault)
 
     directory = office.write(tmp_path / "2026", **files)
     season_load(ledger, directory, by=OFFICER, on=today)

@@ -5,9 +5,9 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from ledger.demo.directory import EXAMPLE, write_example
+from ledger.demo.season_files import EXAMPLE, write_example
 from ledger.importing.season_files.files import LAYOUTS, read_files
-from ledger.importing.season_files.sheets_to_fill import HELP, TITLES, to_fill
+from ledger.importing.season_files.sheets_to_fill import HELP, TITLES, fillable_workbook
 from ledger.tables.table import read_table
 from tests.importing.season_files import office
 
@@ -48,7 +48,7 @@ def test_rules_groups_and_days_come_through(tmp_path):
         if layout.file in files:
             table = read_table(layout, files[layout.file].encode())
             assert table.faults == []
-            again = read_table(layout, to_fill(table), "tep.xlsx")
+            again = read_table(layout, fillable_workbook(table), "tep.xlsx")
             assert again.faults == []
             assert content(again) == content(table)
 

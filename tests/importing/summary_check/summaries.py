@@ -16,7 +16,7 @@ def checked(*texts, rules=None):
 
 def found(*texts, rules=None):
     """Return kind and cell of each finding and remark."""
-    return [f"{one.kind} {one.at.cell}" for one in checked(*texts, rules=rules).findings]
+    return [f"{one.kind} {one.fault.cell}" for one in checked(*texts, rules=rules).findings]
 
 
 def told(result):

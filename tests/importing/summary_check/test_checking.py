@@ -28,18 +28,18 @@ FROM_90 = typed_rules([TypedAward("Giấy khen", Decimal(90), 2)])
 
 def test_the_three_faults_of_a_wards_summary_are_told_and_its_tie_is_a_remark():
     (result,) = check_files([(S02.name, S02.read_bytes())])
-    assert [(f.kind, f.at.cell) for f in result.findings if f.is_wrong] == [
+    assert [(f.kind, f.fault.cell) for f in result.findings if f.is_wrong] == [
         ("PASSED_OVER", "J14"), ("SUM", "H22"), ("RANK", "I22"),
     ]  # fmt: skip
     assert "I9" in [remark.cell for remark in result.remarks]
-    assert "«Điểm khối chấm» là tổng các cột: H = C + D + E + F" in result.understood
+    assert "«Điểm khối chấm» là tổng các cột: H = C + D + E + F" in result.assumptions
 
 
 def test_a_summary_with_three_layers_a_group_and_signatures_is_sound():
     (file,) = (KEPT / "F19-bang-tong-hop-cum").iterdir()
     (result,) = check_files([(file.name, file.read_bytes())])
     assert (len(result.summary.rows), result.findings) == (4, [])
-    assert "«Tổng điểm» là tổng các cột: N = E + H + K + L − M" in result.understood
+    assert "«Tổng điểm» là tổng các cột: N = E + H + K + L − M" in result.assumptions
 
 
 def test_the_sample_has_the_three_faults_that_it_says():
@@ -113,7 +113,7 @@ def test_ranks_follow_the_totals_however_ties_are_numbered(ranks, expected):
 def test_ranks_are_by_cluster_or_of_the_whole_table(ranks):
     table = "Khối 1;;\nA;95;{}\nB;90;{}\nKhối 2;;\nC;92;{}\nD;80;{}".format(*ranks)
     assert found(RANKS + table) == []
-    assert checked(RANKS + table).ranked_whole is (ranks == "1324")
+    assert checked(RANKS + table).is_ranked_overall is (ranks == "1324")
 
 
 def test_a_unit_twice_is_told_at_its_second_row_and_marks_tell_units_apart():
@@ -205,7 +205,7 @@ def test_two_versions_tell_what_changed_and_who_gained_by_it():
     gained, lost = (remark.says for remark in result.remarks)
     assert "C: so với bản trước, từ thứ 3 lên thứ 2; nay đạt Giấy khen; được đề nghị" in gained
     assert "B: so với bản trước, từ thứ 2 xuống thứ 3; không còn đạt Giấy khen; mất" in lost
-    assert checked(notified, f"{AWARDS}X;1\nY;2").earlier == ""
+    assert checked(notified, f"{AWARDS}X;1\nY;2").earlier_file == ""
 
 
 def test_a_table_past_the_limits_is_refused():

@@ -9,7 +9,7 @@ import openpyxl
 import pytest
 
 from ledger.importing.summary_check.checking import check_files
-from ledger.importing.summary_check.scores import unfit_for_cards
+from ledger.importing.summary_check.scores import scorecard_faults
 from ledger.tables.answers import Answers
 from tests.importing.summary_check.summaries import answered, checked, told
 
@@ -52,7 +52,7 @@ def test_two_versions_are_compared_in_every_column():
 
 def test_a_total_with_three_decimals_is_checked_but_fits_no_scorecard():
     rows = checked("Đơn vị;Tổng điểm\nA;91,375\nB;88,12").summary.rows
-    assert [fault.cell for fault in unfit_for_cards(rows)] == ["B2"]
+    assert [fault.cell for fault in scorecard_faults(rows)] == ["B2"]
 
 
 def test_a_place_in_word_is_a_table_and_its_row():
@@ -93,7 +93,7 @@ def test_rounded_and_merged_parts_add_up_and_a_hidden_one_is_named():
     book.save(file := io.BytesIO())
     (result,) = check_files([("a.xlsx", file.getvalue())])
     assert told(result) == ""
-    assert "«Tổng điểm» là tổng các cột: E = B + C + D; cột C đang bị ẩn" in result.understood
+    assert "«Tổng điểm» là tổng các cột: E = B + C + D; cột C đang bị ẩn" in result.assumptions
 
 
 @pytest.mark.parametrize(

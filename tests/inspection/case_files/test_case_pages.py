@@ -6,8 +6,8 @@ from functools import partial
 import psycopg
 from psycopg.sql import SQL, Identifier
 
-from ledger.inspection.case_files import cases, remarks
-from ledger.inspection.case_files.pinning import ToPin, pin, signals_at
+from ledger.inspection.case_files import cases, notes_and_closings
+from ledger.inspection.case_files.pinning import PinTarget, pin, signals_at
 from ledger.inspection.case_files.reading import case_file
 from ledger.kernel.values import VIETNAM
 from ledger.mail import letters, reminders
@@ -199,11 +199,16 @@ def test_two_inspectors_who_write_at_once_lose_nothing(office, at_desk):
     case = cases.open_case(ledger, ONE, title="Cụm 1", season="2024")
     cases.add_inspector(ledger, case, ONE, OTHER)
     notes = [(ONE, "một"), (OTHER, "hai"), (ONE, "một"), (OTHER, "ba")]
-    together(*(partial(remarks.write_note, ledger, case, *note, once="form") for note in notes))
+    together(
+        *(
+            partial(notes_and_closings.write_note, ledger, case, *note, once="form")
+            for note in notes
+        )
+    )
     written = case_file(ledger, case, ONE).notes
     assert sorted(note.text for note in written) == ["ba", "hai", "một"]
     for note in written:
-        remarks.remove_note(ledger, case, ONE, note.id)
+        notes_and_closings.remove_note(ledger, case, ONE, note.id)
     assert {note.text for note in case_file(ledger, case, ONE).notes} == {"ba", "hai"}
 
     first, second = at_desk(ONE), at_desk(OTHER)
@@ -220,7 +225,7 @@ def test_a_question_is_an_event_and_nothing_else_of_a_case_leaves_its_tables(off
     key, raised = favoured(office)
     ledger, inspector = office.stand.ledger, at_desk(ONE)
     case = cases.open_case(ledger, ONE, title=f"Vụ {MARKER}", season="2024", scope=MARKER)
-    matter = pin(ledger, case, ONE, ToPin("SIGNAL", key, raised))
+    matter = pin(ledger, case, ONE, PinTarget("SIGNAL", key, raised))
     page = press(inspector, inspector.read(f"/cases/{case}"), "Lưu ghi chú", note=MARKER)
     press(inspector, page, "Lưu kết luận", outcome="UPHELD", reason=MARKER)
     typed = {"whom": f"{HEAD_UNIT}:HEAD", "question": "Vì sao\r\ncộng điểm?"}
@@ -264,10 +269,12 @@ def test_erasure_reaches_names_in_notes_and_pinned_reasons(office, at_desk):
     office.put("person.name", STANDING, name=name, **person)
     case = cases.open_case(ledger, ONE, title=f"Về ông {name}", season="2024", scope="Cụm 1")
     for what in (("EVENT", str(raised)), ("FIGURE", HEAD_UNIT), ("SIGNAL", key)):
-        matter = pin(ledger, case, ONE, ToPin(*what, raised))
+        matter = pin(ledger, case, ONE, PinTarget(*what, raised))
     note = f"Gặp ông {name.upper()} sáng nay. Bà Nguyễn Văn Anh nói: «{REASON}»."
-    remarks.write_note(ledger, case, ONE, note)
-    remarks.close_signal(ledger, case, ONE, matter, outcome="UPHELD", reason=f"Đúng; {name} nhận")
+    notes_and_closings.write_note(ledger, case, ONE, note)
+    notes_and_closings.close_signal(
+        ledger, case, ONE, matter, outcome="UPHELD", reason=f"Đúng; {name} nhận"
+    )
     told = office.put("person.erase", STANDING, reason="yêu cầu", **LAW, **person).notices
     approver = STANDING.model_dump(mode="json")
     office.put("erasure.order", COUNCIL, council="HD", positions=[raised], approver=approver, **LAW)

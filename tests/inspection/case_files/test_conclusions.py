@@ -4,8 +4,8 @@ from io import BytesIO
 
 import docx
 
-from ledger.inspection.case_files import cases, remarks
-from ledger.inspection.case_files.pinning import ToPin, pin
+from ledger.inspection.case_files import cases, notes_and_closings
+from ledger.inspection.case_files.pinning import PinTarget, pin
 from ledger.inspection.case_files.reading import case_file
 from ledger.inspection.case_reports.proof_archive import proof_plan
 from ledger.inspection.case_reports.sections import report_sections
@@ -21,7 +21,7 @@ def test_a_closed_signal_waits_no_more_for_those_of_the_case_until_it_comes_back
     now = office.put("scorecard.adjust", HEAD, reason="Sót.", **passed, **office.of(A)).position
     ledger, inspector, inspectorate = office.stand.ledger, at_desk(ONE), at_desk(OTHER)
     case = cases.open_case(ledger, ONE, title="Cụm 1", season="2024")
-    matter = pin(ledger, case, ONE, ToPin("SIGNAL", key, now))
+    matter = pin(ledger, case, ONE, PinTarget("SIGNAL", key, now))
 
     def told(browser, path):
         main = browser.read(path).main
@@ -29,7 +29,9 @@ def test_a_closed_signal_waits_no_more_for_those_of_the_case_until_it_comes_back
         return main.one("h1").text, [link.text for link in to_case]
 
     assert told(inspector, "/") == told(inspectorate, "/") == (WAITING, [])
-    remarks.close_signal(ledger, case, ONE, matter, outcome="EXPLAINED", reason="Có minh chứng.")
+    notes_and_closings.close_signal(
+        ledger, case, ONE, matter, outcome="EXPLAINED", reason="Có minh chứng."
+    )
     assert told(inspector, SIGNALS)[1] == ["Đã được giải thích"]
     assert told(inspector, "/")[0].startswith("Đã kết luận 1 việc")
     assert told(inspector, f"{SIGNALS}&as_of={now}")[1] == []
@@ -51,13 +53,13 @@ def test_a_report_says_that_nothing_is_bundled_before_the_first_card(office):
     ledger = office.stand.ledger
     (opened, *_) = ledger.journal.history("season/2024")
     case = cases.open_case(ledger, ONE, title="Đầu năm", season="2024")
-    pin(ledger, case, ONE, ToPin("EVENT", str(opened.position), ledger.journal.head()[0]))
+    pin(ledger, case, ONE, PinTarget("EVENT", str(opened.position), ledger.journal.head()[0]))
     sections = report_sections(ledger, case_file(ledger, case, ONE))
     plan = proof_plan(ledger, "2024", sections)
-    assert plan.outside == {opened.position}
-    assert "chưa có phiếu chấm điểm" in plan.why_outside
+    assert plan.unprovable == {opened.position}
+    assert "chưa có phiếu chấm điểm" in plan.why_unprovable
     office.submitted(A)
-    assert proof_plan(ledger, "2024", sections).lacking == {A: [opened.position]}
+    assert proof_plan(ledger, "2024", sections).unbundled_by_unit == {A: [opened.position]}
 
 
 def test_the_form_for_erasure_offers_questions_and_answers(office, at_desk):

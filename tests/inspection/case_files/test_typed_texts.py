@@ -7,7 +7,7 @@ import docx
 import openpyxl
 
 from ledger.inspection.case_files import cases
-from ledger.inspection.case_files.pinning import ToPin, pin
+from ledger.inspection.case_files.pinning import PinTarget, pin
 from ledger.inspection.case_files.reading import case_file
 from tests.acts.conftest import COUNCIL, HEAD, HEAD_UNIT, STANDING, UNITS
 from tests.desk.test_forewarning import adjusting
@@ -31,7 +31,7 @@ def test_a_typed_text_is_markup_in_no_page_report_or_workbook(office, at_desk):
     key, raised = favoured(office)
     ledger, inspector, typed = office.stand.ledger, at_desk(ONE), MARKUP + NOT_IN_XML
     case = cases.open_case(ledger, ONE, title=typed, season="2024", scope=typed)
-    pin(ledger, case, ONE, ToPin("SIGNAL", key, raised))
+    pin(ledger, case, ONE, PinTarget("SIGNAL", key, raised))
     page = press(inspector, inspector.read(f"/cases/{case}"), "Lưu ghi chú", note=typed)
     press(inspector, page, "Lưu kết luận", outcome="UPHELD", reason=typed)
     asked, answers = ask(inspector, case, typed), ["=1+1", "{=1+1}", "<r><t>đậm</t></r>"]
@@ -61,7 +61,7 @@ def test_what_no_page_sends_is_refused(office, at_desk):
     key, raised = favoured(office)
     inspector = at_desk(ONE)
     case = cases.open_case(office.stand.ledger, ONE, title="Cụm 1", season="2024")
-    matter = pin(office.stand.ledger, case, ONE, ToPin("SIGNAL", key, raised))
+    matter = pin(office.stand.ledger, case, ONE, PinTarget("SIGNAL", key, raised))
     pinned = {"kind": "FIGURE", "subject": HEAD_UNIT, "season": "2024", "position": raised}
     asked = {"_do": "put", "matter": matter, "whom": HEAD_UNIT, "question": "Vì sao?"}
     closed = {"_do": "close", "matter": matter, "outcome": "UPHELD", "reason": "Đúng."}
@@ -86,7 +86,7 @@ def test_erasure_reaches_a_question_its_answer_and_a_reason_from_the_check_page(
     confirm(head, adjusting(head, HEAD_UNIT, "375", "395"), _why=why)
     warned = head.recorded
     case = cases.open_case(ledger, ONE, title="Cụm 1", season="2024", scope=f"Từ «{why}»")
-    pin(ledger, case, ONE, ToPin("SIGNAL", f"OWN_UNIT~{HEAD_UNIT}", warned))
+    pin(ledger, case, ONE, PinTarget("SIGNAL", f"OWN_UNIT~{HEAD_UNIT}", warned))
     asked = ask(inspector, case, question)
     place = {"o.season": "2024", "o.unit": HEAD_UNIT}
     path = f"/desk/{HEAD_UNIT}:HEAD/acts/inquiry.answer"
@@ -110,7 +110,7 @@ def test_the_command_of_a_question_does_not_tell_that_it_came_from_a_case(office
     key, raised = favoured(office)
     ledger, inspector = office.stand.ledger, at_desk(ONE)
     case = cases.open_case(ledger, ONE, title="Cụm 1", season="2024")
-    pin(ledger, case, ONE, ToPin("SIGNAL", key, raised))
+    pin(ledger, case, ONE, PinTarget("SIGNAL", key, raised))
     ask(inspector, case, "Vì sao?")
     typed = {"o.season": "2024", "o.unit": HEAD_UNIT, "question": "Vì sao?"}
     confirm(inspector, inspector.send("/desk/TTT:INSPECTOR/acts/inquiry.ask", **typed))

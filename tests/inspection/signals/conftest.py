@@ -14,7 +14,7 @@ _OUR_WORDS = re.compile(r"\b(?:điểm|được|không|nếu|Nếu|bị|đã|khi
 @pytest.fixture(autouse=True)
 def signals_have_english(monkeypatch):
     """Check the sentence and the stake of each signal. Names and titles stay as they were typed."""
-    seen = SignalKind.seen
+    seen = SignalKind.signal
 
     def checked(kind, says, **fields):
         signal = seen(kind, says, **fields)
@@ -24,4 +24,4 @@ def signals_have_english(monkeypatch):
                 assert not _OUR_WORDS.search(_QUOTED.sub("", english_of(text))), english_of(text)
         return signal
 
-    monkeypatch.setattr(SignalKind, "seen", checked)
+    monkeypatch.setattr(SignalKind, "signal", checked)

@@ -22,7 +22,7 @@ from bench.invented.honest import MOST, TABLE, honest, rosters
 from bench.invented.playing import SEASON, found, play
 from bench.season import ADMIN, STANDING
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.requests import acts_that_record, request_of, typed_into
+from ledger.acts.correcting.requests import acts_that_record, request_of, values_for_model
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.inspection.signals.query import signals
@@ -194,7 +194,7 @@ class Sight(NamedTuple):
 def as_a_request(ledger: Ledger, ask: Callable[[], Any]) -> Any:
     """Ask with the ledger's cache, so that a cluster that has not changed costs nothing."""
     context = copy_context()
-    context.run(ledger.kept.look)
+    context.run(ledger.cache.refresh)
     return context.run(ask)
 
 
@@ -550,7 +550,7 @@ class _Plot:
         for r in self.rng.sample(kinds := [*{r.topic: r for r in typed}.values()], len(kinds)):
             for action in acts_that_record([r])[:1] if SEASON in r.stream else ():
                 known = request_of(self.ledger, action, [r])
-                body = typed_into(action.body, known)
+                body = values_for_model(action.body, known)
                 if not (self._falsify(body) and {*action.parameters} <= known.keys()):
                     continue
                 body |= {

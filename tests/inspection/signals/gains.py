@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from bench.invented.playing import SEASON
 from ledger.aggregates.dispute import Dispute
-from ledger.aggregates.scorecard.movements import lines_set
+from ledger.aggregates.scorecard.movements import line_movements
 from ledger.inspection.signals.view import SignalView
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected, standing
 from ledger.ledger import Ledger
@@ -55,7 +55,7 @@ def is_ordinary(
     and may be late if it only tells how the procedure went. A paper that is put before later steps
     leaves each of them its size, and each notice and agreement its total.
     """
-    past = ledger.journal.chosen(range(1, act[0].position))
+    past = ledger.journal.events_at(range(1, act[0].position))
     rates = any(_name(r) == "PartyRatingRecorded" for r in act)
     typed = [r for r in act if r.facts.nature != "DERIVED"]
     copies = (r for r in typed if r.makes_room and type(r.facts) is not EnteredInError)
@@ -103,7 +103,7 @@ def _asks_again(cause: AnyRecorded, r: AnyRecorded) -> bool:
 
 def _done(r: AnyRecorded) -> object:
     """Return by how much a step moves its lines, and the total that it settles."""
-    sizes = [line.after - (line.before or 0) for line in lines_set(r.facts)]
+    sizes = [line.after - (line.before or 0) for line in line_movements(r.facts)]
     return sizes, _name(r) in {*_NOTICES, "ScoreVerified"} and vars(r.facts).get("total")
 
 

@@ -16,7 +16,7 @@ from bench.invented.honest import Story
 from bench.invented.playing import play
 from bench.season import STANDING
 from ledger.acts.act import ACTIONS
-from ledger.acts.judging import rehearsing
+from ledger.acts.dry_runs import preview_ledger
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.ledger import Ledger
@@ -195,7 +195,7 @@ class _Desk:
             "event.declare-error", STANDING, None, position=at, reason="gõ nhầm", along="ACT"
         )
         falling = [
-            r for r in told(rehearsing(self.ledger), void)[0] if type(r.facts) is EnteredInError
+            r for r in told(preview_ledger(self.ledger), void)[0] if type(r.facts) is EnteredInError
         ]
         if 0 < len(falling) <= len(wrong) and self.rng.random() >= IN_PLACE:
             declared = told(self.ledger, void)[0]

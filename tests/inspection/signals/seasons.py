@@ -19,7 +19,7 @@ from ledger.aggregates.season import RegulationAdopted, SeasonOpened
 from ledger.aggregates.unit import UnitRegistered
 from ledger.inspection.signals.catalogue import signals_in
 from ledger.inspection.signals.record import cluster_record, season_record
-from ledger.inspection.signals.self_scores import sent_scores
+from ledger.inspection.signals.self_scores import comparable_self_scores
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.actors import Actor, Role
@@ -149,7 +149,7 @@ class Played:
     def histories(self, streams, until=None, *, whole=False):
         return {stream: tuple(self.known.get(stream, ())) for stream in streams}
 
-    def of(self, season, day):
+    def for_season(self, season, day):
         return self.rules
 
     def by_id(self, _):
@@ -170,7 +170,9 @@ class Played:
     def sent(self):
         read = self.reckoning()
         return [
-            one for code in self.whole().clusters for one in sent_scores(read, "2024", code, LAST)
+            one
+            for code in self.whole().clusters
+            for one in comparable_self_scores(read, "2024", code, LAST)
         ]
 
     def signals(self):

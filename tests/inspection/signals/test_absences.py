@@ -28,10 +28,18 @@ from ledger.inspection.signals.postdated import postdated_signals
 from ledger.inspection.signals.unexplained import unexplained_signals
 from ledger.inspection.signals.view import SignalKind
 from ledger.kernel.values import DocumentRef
-from ledger.questions.working_year.calendar import _finding_view, borne_out, unrecorded_steps
+from ledger.questions.working_year.calendar import (
+    _finding_view,
+    substantive_findings,
+    unrecorded_steps,
+)
 from ledger.questions.working_year.finding_kinds import ABSENCE, TITLES, basis_of
 from ledger.questions.working_year.findings import Finding, findings
-from ledger.questions.working_year.findings.absences import LACKING, LACKING_NAMES, shared_marked
+from ledger.questions.working_year.findings.unrecorded_steps import (
+    MISSING_STEP_NAMES,
+    MISSING_STEPS,
+    mark_unrecorded_steps,
+)
 from ledger.questions.working_year.findings.year import findings_to_seal
 from ledger.rulebook.awarding import STEP_NAMES
 from ledger.rulebook.regulation import regulation
@@ -61,23 +69,25 @@ def finding(code, **more):
 
 def test_every_absence_has_a_name_and_a_rule_for_when_the_cluster_shares_it():
     absences = {code for code in TITLES if basis_of(code) == ABSENCE}
-    assert absences ^ LACKING_NAMES.keys() == {"FLAWED_DECISION"}  # some of them are absences
-    assert STEPS.keys() == LACKING.keys()
+    assert absences ^ MISSING_STEP_NAMES.keys() == {"FLAWED_DECISION"}  # some of them are absences
+    assert STEPS.keys() == MISSING_STEPS.keys()
 
 
-@pytest.mark.parametrize("code", LACKING)
+@pytest.mark.parametrize("code", MISSING_STEPS)
 def test_an_absence_is_one_line_until_the_cluster_has_the_step_somewhere(code):
     bare = Played(H=900, D=900).record().dossier
     lack = finding(code, is_absence=basis_of(code) != ABSENCE)
-    shared = [_finding_view(f, "C1") for f in shared_marked(bare, [lack] * 2)]
-    assert borne_out(shared) == []
+    shared = [_finding_view(f, "C1") for f in mark_unrecorded_steps(bare, [lack] * 2)]
+    assert substantive_findings(shared) == []
     assert not any(one.serious for one in shared)
-    assert unrecorded_steps(shared) == {"C1": f"Chưa ghi nhận trong sổ: {LACKING[code].name}"}
+    assert unrecorded_steps(shared) == {"C1": f"Chưa ghi nhận trong sổ: {MISSING_STEPS[code].name}"}
 
     stream, facts = STEPS[code]
     step = [bare.streams["cluster/C1"][0].model_copy(update={"stream": stream, "facts": facts})]
-    kept = replace(bare, streams={**bare.streams, stream: step}, elsewhere=step, by_class={})
-    assert [*shared_marked(kept, [lack])] == [lack]
+    kept = replace(
+        bare, streams={**bare.streams, stream: step}, other_clusters_events=step, by_class={}
+    )
+    assert [*mark_unrecorded_steps(kept, [lack])] == [lack]
     assert _finding_remark(_finding_view(lack, "C1"), {}, (), regulation()).tag == UNRECORDED
 
 
@@ -86,18 +96,20 @@ def test_a_meeting_of_another_cluster_is_no_record_of_this_one():
     facts = MeetingHeld.model_construct(cluster="C2")
     held = bare.streams["cluster/C1"][0].model_copy(update={"stream": stream, "facts": facts})
     kept = replace(bare, streams={**bare.streams, stream: [held]}, by_class={})
-    assert [f.only_unrecorded for f in shared_marked(kept, [finding("FEW_SESSIONS")])] == [True]
+    assert [f.only_unrecorded for f in mark_unrecorded_steps(kept, [finding("FEW_SESSIONS")])] == [
+        True
+    ]
 
 
 def test_a_recorded_flaw_of_a_decision_stays_though_the_cluster_has_no_session():
     flawed = [finding("FLAWED_DECISION")]
-    assert [*shared_marked(Played(H=900, D=900).record().dossier, flawed)] == flawed
+    assert [*mark_unrecorded_steps(Played(H=900, D=900).record().dossier, flawed)] == flawed
 
 
 @pytest.mark.parametrize("code", [*TITLES, "MISSING_MODELS", "LATE_MODELS"])
 def test_only_a_finding_on_a_recorded_fact_is_tagged_as_against_the_rules(code):
     remark = _finding_remark(_finding_view(finding(code), "C1"), {}, (), regulation())
-    is_absence = code in {*LACKING, "MISSING_MODELS"} - {"FLAWED_DECISION"}
+    is_absence = code in {*MISSING_STEPS, "MISSING_MODELS"} - {"FLAWED_DECISION"}
     assert (remark.tag, remark.label) == (
         (UNRECORDED, "absence") if is_absence else ("", "finding")
     )
@@ -174,7 +186,7 @@ def test_a_sitting_may_cite_the_notice_that_follows_it(printed, by, days, is_usu
     [signal] = postdated_signals(replace(record, dossier=replace(record.dossier, streams=streams)))
     assert vote.position in signal.positions
     assert signal.strength == ("WEAK" if is_usual else "STRONG")
-    assert (SeasonMatter("2024", "C1", [_signal_remark(signal, {})]).part == "minor") == is_usual
+    assert (SeasonMatter("2024", "C1", [_signal_remark(signal, {})]).fold == "minor") == is_usual
 
 
 def test_the_end_of_an_inspection_may_not_cite_a_later_conclusion():
@@ -187,4 +199,4 @@ def test_the_end_of_an_inspection_may_not_cite_a_later_conclusion():
     )
     streams = {**record.dossier.streams, ended.stream: [ended]}
     [signal] = postdated_signals(replace(record, dossier=replace(record.dossier, streams=streams)))
-    assert SeasonMatter("2024", "C1", [_signal_remark(signal, {})]).part != "minor"
+    assert SeasonMatter("2024", "C1", [_signal_remark(signal, {})]).fold != "minor"

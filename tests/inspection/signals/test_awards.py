@@ -9,9 +9,9 @@ from ledger.aggregates.award import (
     AwardReviewFlagged,
     Verdict,
 )
-from ledger.inspection.signals.against_ballot import against_ballot
-from ledger.inspection.signals.award_against_rules import award_against_rules
-from ledger.inspection.signals.award_moved import award_moved
+from ledger.inspection.signals.against_ballot import against_ballot_signals
+from ledger.inspection.signals.award_against_rules import award_against_rules_signals
+from ledger.inspection.signals.award_moved import award_moved_signals
 from tests.inspection.signals.seasons import PAPER
 from tests.inspection.signals.whole_years import Year
 
@@ -46,18 +46,24 @@ def decided(points, *, allowed=True, outcome="GRANTED"):
     ],
 )  # fmt: skip
 def test_a_grant_against_its_own_verdict_is_strong_also_without_a_card(points, how, strength):
-    assert decided(points, **how)[0].strength(award_against_rules) == strength
+    assert decided(points, **how)[0].strength(award_against_rules_signals) == strength
 
 
 def test_a_cancelled_award_raises_nothing():
     year, at = decided("849", allowed=False)
     year.adjust("A", "-1")
-    assert (year.strength(award_against_rules), year.strength(award_moved)) == ("STRONG", "WEAK")
+    assert (year.strength(award_against_rules_signals), year.strength(award_moved_signals)) == (
+        "STRONG",
+        "WEAK",
+    )
     cancelled = AwardCancelled(
         level=LEVEL, decided=at, ground="FRAUD", authority="CITY", document=PAPER
     )
     year.add(STREAM, cancelled)
-    assert (year.strength(award_against_rules), year.strength(award_moved)) == (None, None)
+    assert (year.strength(award_against_rules_signals), year.strength(award_moved_signals)) == (
+        None,
+        None,
+    )
 
 
 @pytest.mark.parametrize(
@@ -68,7 +74,7 @@ def test_a_total_that_changed_since_is_strong_across_a_threshold(changes, streng
     year, _ = decided("852")
     for points in changes:
         year.adjust("A", points)
-    assert year.strength(award_moved) == strength
+    assert year.strength(award_moved_signals) == strength
 
 
 def test_a_verdict_that_changed_without_points_is_told_with_its_cause():
@@ -78,7 +84,7 @@ def test_a_verdict_that_changed_without_points_is_told_with_its_cause():
         after=verdict("852", allowed=False), contradicts=True,
     )  # fmt: skip
     flagged = year.add(STREAM, flag)
-    (signal,) = award_moved(year.record())
+    (signal,) = award_moved_signals(year.record())
     assert (signal.strength, signal.stake) == ("STRONG", "AWARD")
     assert signal.positions == (1, at, flagged)
     assert "khi có 852,00 điểm; sau đó xếp loại tổ chức đảng thay đổi" in signal.says
@@ -93,7 +99,7 @@ def test_the_cause_is_that_of_the_flag_which_changed_the_conclusion():
             contradicts=True,
         )  # fmt: skip
         year.add(STREAM, flag)
-    (signal,) = award_moved(year.record())
+    (signal,) = award_moved_signals(year.record())
     assert "sau đó xếp loại tổ chức đảng thay đổi" in signal.says
 
 
@@ -115,4 +121,4 @@ def test_a_grant_is_strong_if_a_body_s_last_ballot_on_it_failed(ballots, how, st
             against=15 - votes, blank=0, needed=12, met=votes >= 12, document=PAPER,
         )  # fmt: skip
         year.add(STREAM, ballot)
-    assert year.strength(against_ballot) == strength
+    assert year.strength(against_ballot_signals) == strength

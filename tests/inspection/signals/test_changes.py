@@ -12,9 +12,9 @@ from ledger.aggregates.guidance import AnnualGuidanceIssued
 from ledger.inspection.signals.backdated import backdated_signals
 from ledger.inspection.signals.catalogue import _without_repeats
 from ledger.inspection.signals.crossed import CROSSED, crossed_signals
-from ledger.inspection.signals.own_unit import own_unit
+from ledger.inspection.signals.own_unit import own_unit_signals
 from ledger.inspection.signals.postdated import postdated_signals
-from ledger.inspection.signals.rival import rival
+from ledger.inspection.signals.rival import rival_signals
 from ledger.inspection.signals.unexplained import unexplained_signals
 from ledger.inspection.signals.view import MOVES_AWARD, ONLY_STRONG, SignalKind, Stake
 from tests.inspection.signals.seasons import (
@@ -271,7 +271,7 @@ def test_a_leading_unit_is_compared_with_the_ordinary_members(leader, own, other
     other_leader = "D" if leader == "H" else "H"
     for unit, points in zip((leader, other_leader, *"ABC"), (own, "-20", *others), strict=True):
         season.adjust(unit, points, by=DEPUTY)
-    assert season.strength(own_unit) == strength
+    assert season.strength(own_unit_signals) == strength
 
 
 @pytest.mark.parametrize(
@@ -286,9 +286,11 @@ def test_a_rival_is_cut_most_and_falls_behind_the_head(total, cut, next_cut, str
     season = Played(H="902", A=total, B="700", C="700", E="700")
     season.adjust("A", f"-{cut}")
     season.adjust("B", f"-{next_cut}")
-    assert season.strength(rival) == strength
+    assert season.strength(rival_signals) == strength
     assert all(
-        "nhiều nhất" in signal.says for signal in rival(season.record()) if not Decimal(next_cut)
+        "nhiều nhất" in signal.says
+        for signal in rival_signals(season.record())
+        if not Decimal(next_cut)
     )
 
 
@@ -316,7 +318,7 @@ def test_without_quotas_a_strong_signal_ranks_by_the_grant_that_followed_the_ran
     season = Played(H="910", A="915", B="700", C="700")
     season.adjust("H", "9")
     grant(season, H="CITY_FLAG", A=rivals_award)
-    (signal,) = own_unit(season.record())
+    (signal,) = own_unit_signals(season.record())
     assert (signal.priority[0], [row.unit for row in signal.table.rows]) == (part, units)
 
 
@@ -326,15 +328,15 @@ def test_without_quotas_a_strong_signal_ranks_by_the_grant_that_followed_the_ran
 def test_without_quotas_the_grants_show_what_a_rival_s_cut_decided(rivals_award, strength):
     season = Played(H="919", A="934", B="700", C="700")
     season.adjust("A", "-19")
-    assert season.strength(rival) == "WEAK"
+    assert season.strength(rival_signals) == "WEAK"
     grant(season, H="CITY_FLAG", A=rivals_award)
-    assert season.strength(rival) == strength
+    assert season.strength(rival_signals) == strength
 
 
 def test_a_raise_that_only_breaks_a_tie_changes_the_other_unit_s_rank():
     season = Played(H="915", A="915", B="700", C="700")
     season.adjust("H", "6")
-    (signal,) = own_unit(season.record())
+    (signal,) = own_unit_signals(season.record())
     assert signal.stake == "PLACE"
     assert [(row.unit, row.cells[1]) for row in signal.table.rows] == [
         ("H", ("1",)),
@@ -346,7 +348,7 @@ def test_only_the_two_nearest_units_are_rivals():
     for second, units in ("906", [("A", "H")]), ("904", []):
         season = Played(H="902", A="905", B="903", C=second)
         season.adjust("A", "-10")
-        assert [signal.units for signal in rival(season.record())] == units
+        assert [signal.units for signal in rival_signals(season.record())] == units
 
 
 @pytest.mark.parametrize(
@@ -391,7 +393,7 @@ def test_a_change_is_backdated_if_recorded_after_the_notice_and_dated_before(
 
 
 def seen(code, unit, *positions, strong=False, stake="NONE", points=1):
-    return SignalKind(code, "", "", "FACT").seen(
+    return SignalKind(code, "", "", "FACT").signal(
         "",
         cluster="C1",
         units=[unit],
@@ -405,7 +407,7 @@ def seen(code, unit, *positions, strong=False, stake="NONE", points=1):
 def test_signals_are_listed_by_award_then_threshold_then_strength_and_routine_review_last():
     def of(stake, **more):
         return replace(
-            CROSSED.seen(
+            CROSSED.signal(
                 "",
                 cluster="C1",
                 units=["A"],
@@ -418,7 +420,7 @@ def test_signals_are_listed_by_award_then_threshold_then_strength_and_routine_re
 
     expected = [
         of(Stake("AWARD", rank=0), strong=True), of(Stake("AWARD", rank=0)), of(Stake("AWARD", rank=1), strong=True),
-        of(Stake("AWARD", mark=Decimal(900))), of(Stake(), strong=True), of(Stake("PLACE")), of(Stake()),
+        of(Stake("AWARD", threshold=Decimal(900))), of(Stake(), strong=True), of(Stake("PLACE")), of(Stake()),
         of(Stake("AWARD", rank=0), routine=True), of(Stake("PLACE"), routine=True),
     ]  # fmt: skip
     assert all(one.order < other.order for one, other in pairwise(expected))
@@ -495,7 +497,7 @@ def test_a_trim_by_the_council_does_not_hide_that_a_head_raised_itself():
     season = with_one_flag(H="915", A="920", B="800")
     season.adjust("H", "12")
     season.adjust("H", "-1", by=COUNCIL, on=NOTICE_DAY)
-    (signal,) = own_unit(season.record())
+    (signal,) = own_unit_signals(season.record())
     assert (signal.strength, signal.stake) == ("STRONG", "AWARD")
     assert "số điểm còn lại của việc này: Đơn vị H – điểm: 926,00 → 915,00" in signal.at_stake
 
@@ -508,6 +510,6 @@ def test_a_larger_cut_elsewhere_does_not_hide_the_cut_that_gives_the_head_an_awa
     season.adjust("A", "-12")
     season.adjust("B", "-15")
     season.adjust("B", returned, by=COUNCIL)
-    (signal,) = rival(season.record())
+    (signal,) = rival_signals(season.record())
     assert (signal.units, signal.strength, signal.listed) == (("A", "H"), strength, True)
     assert "nhiều nhất" not in signal.says

@@ -7,7 +7,7 @@ import pytest
 
 from ledger.english import english
 from ledger.inspection import signals
-from ledger.inspection.signals.overriding import EFFECT_KINDS
+from ledger.inspection.signals.override_effects import EFFECT_KINDS
 from ledger.inspection.signals.view import SignalKind
 from ledger.kernel.bilingual import english_of
 

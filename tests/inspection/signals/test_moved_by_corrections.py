@@ -183,7 +183,9 @@ def test_a_document_that_the_council_asked_for_does_not_override_it(year, asked,
 def test_a_strong_override_is_on_the_page_of_its_unit_too(year):
     year.verified().granted().mend("cut", reason="không nộp")
     rows = unit_matters(year.ledger, "2024", [A]).rows
-    assert strong(year)[0] in [signal for row in rows for signal in row.matter.of("signal")]
+    assert strong(year)[0] in [
+        signal for row in rows for signal in row.matter.results_from("signal")
+    ]
 
 
 def test_a_self_score_that_the_clerk_types_again_at_once_is_no_matter(year):

@@ -5,7 +5,8 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from ledger.inspection.signals.overriding import effects_of, is_strong
+from ledger.inspection.signals.override_effects import effects_of
+from ledger.inspection.signals.override_signals import is_strong
 from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
@@ -153,7 +154,10 @@ def test_a_passed_ballot_that_the_clerk_turns_is_over_the_council_and_names_the_
     desk.vote(9)
     assert desk.listed() == ["ANEW OUTCOME"]
     [override] = overrides_in(desk.stand.ledger.reckoning(), "2024")
-    assert (override.over, override.links[0].rested.position) == ((COUNCIL.body,), decided)
+    assert (override.overridden_bodies, override.links[0].dependent.position) == (
+        (COUNCIL.body,),
+        decided,
+    )
 
 
 def test_typing_again_hides_nothing_if_a_decision_was_made_in_between(desk):
@@ -382,7 +386,7 @@ def test_an_earlier_position_is_the_same_from_the_cache_as_read_afresh(desk):
         fresh = {}
         for act in (desk.notify, lambda: desk.adjust("380", "38"), desk.inspect, desk.grant):
             act()
-            ledger.kept.look()
+            ledger.cache.refresh()
             head = ledger.journal.head()[0]
             uncached = Reckoning(ledger.journal, ledger.regulations, Cut(head))
             fresh[head] = outcomes(uncached)

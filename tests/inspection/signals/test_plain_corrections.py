@@ -4,8 +4,9 @@ from datetime import date, timedelta
 
 import pytest
 
+from ledger.inspection.signals.override_effects import effects_of
 from ledger.inspection.signals.override_list import OverrideFilter, overrides, overrides_of_body
-from ledger.inspection.signals.overriding import effects_of, is_harmless, is_strong
+from ledger.inspection.signals.override_signals import is_harmless, is_strong
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
 from ledger.projections.versions import GRACE
@@ -174,7 +175,7 @@ def test_undoing_a_move_tells_both_units_and_ends_the_news_of_the_move(office):
     read = year.ledger.reckoning()
     for unit in (A, B):
         [undoing] = overrides_of_body(read, ["2024"], unit, [Role.MEMBER])
-        assert (undoing.gaining, undoing.losing) == ({A}, {B})
+        assert (undoing.gaining_units, undoing.losing_units) == ({A}, {B})
 
 
 def test_a_voided_entry_that_is_dated_after_the_day_asked_for_is_left_out(office):

@@ -6,7 +6,7 @@ import pytest
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
-from ledger.inspection.signals.query import signals_raised
+from ledger.inspection.signals.query import signals_of_preview
 from ledger.public import Unknown, signals
 from tests.acts.conftest import HEAD, HEAD_UNIT, PAPER, STANDING, A, office, template  # noqa: F401 — fixtures
 
@@ -20,7 +20,7 @@ def test_a_strong_signal_is_foreseen_and_then_found_from_its_event_on(office):  
         change = ACTIONS["scorecard.adjust"].body.model_validate(
             {"reason": "theo minh chứng", **body}
         )
-        return signals_raised(
+        return signals_of_preview(
             ledger, rehearse(ledger, "scorecard.adjust", office.of(unit), change, by=HEAD).events
         )
 

@@ -58,7 +58,7 @@ def test_only_valid_changes_since_the_last_self_score_count():
     kept = season.adjust("A", "3")
     season.on_card("A", EnteredInError(position=season.adjust("A", "9", "II")))
     unit = unit_a(season)
-    assert ([c.position for c in unit.changes], unit.net, unit.total) == ([kept], 3, 883)
+    assert ([c.position for c in unit.changes], unit.net_change, unit.total) == ([kept], 3, 883)
 
 
 def test_first_points_are_no_change_where_units_do_not_score_themselves():
@@ -71,7 +71,7 @@ def test_first_points_are_no_change_where_units_do_not_score_themselves():
 def test_the_standing_body_judges_only_where_there_is_no_head(has_head, net):
     season = Played(ruled(scoring=ScoringSteps(review=has_head)), A="890")
     season.adjust("A", "4", by=STANDING)
-    assert unit_a(season).net == net
+    assert unit_a(season).net_change == net
 
 
 def test_a_change_is_prompted_by_the_meeting_or_by_what_the_unit_said_on_that_line_before():
@@ -85,10 +85,10 @@ def test_a_change_is_prompted_by_the_meeting_or_by_what_the_unit_said_on_that_li
         matter = {"raised_by": unit, "kind": "SCORE", "unit": "A", "criterion": "II"}
         season.add(f"dispute/2024/{unit}", DisagreementRaised(matter=matter))
     season.adjust("A", "1", "II")
-    assert [c.prompted for c in unit_a(season).changes] == [False, True, False, False, True]
-    assert [c.late for c in unit_a(season).changes] == [True, False, True, True, False]
+    assert [c.is_prompted for c in unit_a(season).changes] == [False, True, False, False, True]
+    assert [c.is_late for c in unit_a(season).changes] == [True, False, True, True, False]
     season.adjust("B", "1", layer="AGREED")
-    assert season.record().units["B"].changes[0].prompted
+    assert season.record().units["B"].changes[0].is_prompted
 
 
 def test_a_deduction_cites_a_reprimand_that_stands_and_is_not_judged():
@@ -96,12 +96,15 @@ def test_a_deduction_cites_a_reprimand_that_stands_and_is_not_judged():
     season.forward("A", REPRIMAND)
     at = season.adjust("A", "-5", documents=[{"printed": "CV 412/UBND-VP"}])
     unit = unit_a(season)
-    assert (unit.net, [(d.position, d.points) for d in unit.papers[0].deductions]) == (0, [(at, 5)])
+    assert (unit.net_change, [(d.position, d.points) for d in unit.reprimands[0].deductions]) == (
+        0,
+        [(at, 5)],
+    )
     withdrawn = ReprimandDocumentWithdrawn(
         code="412", withdrawn=REPRIMAND, units=["A"], document=PAPER
     )
     season.add("reprimand/2024/2024-11", withdrawn)
-    assert (unit_a(season).net, unit_a(season).papers) == (-5, ())
+    assert (unit_a(season).net_change, unit_a(season).reprimands) == (-5, ())
 
 
 def test_points_given_back_and_papers_of_others_are_no_deductions():
@@ -109,10 +112,10 @@ def test_points_given_back_and_papers_of_others_are_no_deductions():
     season.forward("A", REPRIMAND)
     season.adjust("A", "-5", documents=[REPRIMAND])
     season.adjust("A", "5")
-    assert (unit_a(season).net, unit_a(season).papers[0].deductions) == (0, ())
+    assert (unit_a(season).net_change, unit_a(season).reprimands[0].deductions) == (0, ())
     season = Played(A="890")
     season.forward("A", REPRIMAND, issued_by_district=False)
-    assert unit_a(season).papers == ()
+    assert unit_a(season).reprimands == ()
 
 
 def test_a_unit_that_changed_its_cluster_counts_in_the_last():

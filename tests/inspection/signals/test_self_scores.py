@@ -5,7 +5,7 @@ import random
 import pytest
 
 from ledger.inspection.signals.copied import copied_signals
-from ledger.inspection.signals.same_file import same_file
+from ledger.inspection.signals.same_file import same_file_signals
 from tests.inspection.signals.whole_years import Year, leaf
 
 FILE = "ab" * 32
@@ -25,18 +25,18 @@ def citing(*documents):
 )
 def test_a_file_of_two_or_three_units_is_strong_under_different_titles(titles, strength):
     year = citing(*({"printed": title} for title in titles))
-    assert year.strength(same_file, year.sent()) == strength
+    assert year.strength(same_file_signals, year.sent()) == strength
 
 
 def test_references_with_one_key_are_one_document_and_the_later_unit_is_named_first():
-    (signal,) = same_file(citing({"printed": "a"} | KEYED, {"printed": "b"} | KEYED).sent())
+    (signal,) = same_file_signals(citing({"printed": "a"} | KEYED, {"printed": "b"} | KEYED).sent())
     assert (signal.strength, signal.units, signal.cluster) == ("WEAK", ("U1", "U0"), "C2")
 
 
 def test_a_reprimand_of_both_units_is_no_shared_evidence():
     year = citing({"printed": "a"}, {"printed": "b"})
     year.reprimand(412, "U0", "U1", file=FILE)
-    assert year.strength(same_file, year.sent()) is None
+    assert year.strength(same_file_signals, year.sent()) is None
 
 
 TABLE = [leaf(f"L{n}", "50") for n in range(20)]

@@ -79,7 +79,7 @@ def test_a_missing_end_or_an_addition_is_found(monkeypatch):
 
 
 def test_a_later_format_is_refused_by_name(monkeypatch):
-    monkeypatch.setattr(archive, "_ABOUT", "thidua-backup 2\n")
+    monkeypatch.setattr(archive, "_README_TEXT", "thidua-backup 2\n")
     file = made(monkeypatch)[0]
     with pytest.raises(BackupUnusable, match="có định dạng 2, chương trình này đọc được đến"):
         read_summary(file)

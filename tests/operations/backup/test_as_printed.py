@@ -24,7 +24,7 @@ pytestmark = pytest.mark.slow
 
 INSTALLED = (
     "import pathlib; from ledger import settings; home = pathlib.Path.home(); "
-    f"settings._CLONE, settings._ROOTS_PLACE = home / 'site-packages', home; {THIDUA[2]}"
+    f"settings._CLONE, settings._ROOT_DATA_PARENT = home / 'site-packages', home; {THIDUA[2]}"
 )
 """The program as a package, with its usual folders below HOME even for root."""
 ADMIN = "--as an:VP:ADMIN"

@@ -11,7 +11,7 @@ import psycopg
 import pytest
 from psycopg.sql import SQL, Identifier
 
-from ledger.accounts.local_accounts import accept, signed_in
+from ledger.accounts.local_accounts import accept, check_sign_in
 from ledger.accounts.passes.secret import authenticate_pass
 from ledger.journal.migrations import migrate
 from ledger.journal.server import logins, roles
@@ -123,7 +123,7 @@ def test_people_sign_in_to_a_restored_ledger_as_before(stored, elsewhere, thidua
     status, _, complained = thidua(place, "restore", file, "--complete")
     assert status == 0, complained
     with closing(bootstrap.open_ledger(place.owner, None, pool=1)) as ledger:
-        assert signed_in(ledger, "noi.vu", password).person == "p-noi-vu"
+        assert check_sign_in(ledger, "noi.vu", password).person == "p-noi-vu"
 
 
 def test_a_copy_that_may_lack_events_is_read_and_records_nothing(

@@ -4,9 +4,9 @@ from contextlib import closing
 from zipfile import ZipFile
 
 from ledger.inspection.case_files.cases import open_case
-from ledger.inspection.case_files.pinning import ToPin, pin, signals_at
+from ledger.inspection.case_files.notes_and_closings import close_signal, write_note
+from ledger.inspection.case_files.pinning import PinTarget, pin, signals_at
 from ledger.inspection.case_files.reading import case_file
-from ledger.inspection.case_files.remarks import close_signal, write_note
 from ledger.operations import bootstrap
 from tests.inspection.case_files.linking import link_question
 from tests.operations.backup.test_dump import dumped
@@ -22,8 +22,8 @@ def test_a_case_comes_back_whole_and_is_in_no_bundle(
     with closing(bootstrap.open_ledger(stored.owner, None, pool=1)) as ledger:
         now = ledger.journal.head()[0]
         of = ledger, open_case(ledger, INSPECTOR, title=MARKER, season="2024"), INSPECTOR
-        pin(*of, ToPin("FIGURE", "PA/I.3", now))
-        matter = pin(*of, ToPin("SIGNAL", min(signals_at(ledger, "2024", now)), now))
+        pin(*of, PinTarget("FIGURE", "PA/I.3", now))
+        matter = pin(*of, PinTarget("SIGNAL", min(signals_at(ledger, "2024", now)), now))
         write_note(*of, f"hai\ndòng {MARKER}", matter=matter)
         close_signal(*of, matter, outcome="UPHELD", reason=MARKER)
         link_question(*of, matter, now)

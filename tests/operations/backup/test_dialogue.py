@@ -43,7 +43,7 @@ def test_on_a_terminal_it_asks_and_may_be_answered_later(lost, stored, thidua, m
 
     assert (thidua(place, "restore", file)[0], answers) == (0, [])
     with closing(bootstrap.open_ledger(place.owner, None, pool=1)) as ledger:
-        [begun] = ledger.journal.chosen([ledger.journal.head()[0]])
+        [begun] = ledger.journal.events_at([ledger.journal.head()[0]])
     assert (begun.by.person, begun.facts.reason) == ("p-quan-tri", "Hỏng đĩa")
     assert records(thidua, place)
     assert "đã có một sổ" in thidua(place, "restore", file)[2]

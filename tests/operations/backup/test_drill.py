@@ -9,7 +9,7 @@ import psycopg
 import pytest
 
 from ledger.aggregates.unit import Unit
-from ledger.log.running import Running
+from ledger.log.running import LogThread
 from ledger.log.serving import witness_app
 from ledger.log.witness import Witness
 from ledger.operations import bootstrap
@@ -61,7 +61,7 @@ def at_work(where, settings):
     ) as ledger:
         ledger.today = lambda: date(2024, 12, 20)
         writers = [Thread(target=write, args=(f"U{n}",)) for n in range(WRITERS)]
-        with Running(log, every=0.02):
+        with LogThread(log, every=0.02):
             for writer in writers:
                 writer.start()
             try:

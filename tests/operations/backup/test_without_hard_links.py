@@ -64,7 +64,7 @@ def test_of_many_who_write_a_key_at_once_one_succeeds(disk):
 
 def test_the_files_of_the_log_are_written_once(disk):
     durable.write_once({disk / "a": b"1", disk / "b": b"2"})
-    with pytest.raises(durable.Differs):
+    with pytest.raises(durable.FileDiffers):
         durable.write_once({disk / "a": b"3"})
     assert files_in(disk) == {"a": b"1", "b": b"2"}
 

@@ -119,7 +119,7 @@ class Installation:
     def _found(self, invitation):
         self._issuer = DemoIssuer(OKPKey.generate_key("Ed25519"), AUDIENCE)
         keys = self._home / "jwks.json"
-        keys.write_text(json.dumps(self._issuer.holding(None).as_dict()))
+        keys.write_text(json.dumps(self._issuer.key_set_for(None).as_dict()))
         signing_in = {
             "THIDUA_ISSUER": self._issuer.name,
             "THIDUA_JWKS": str(keys),

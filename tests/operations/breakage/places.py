@@ -14,7 +14,7 @@ from typing import NamedTuple
 import httpx2
 
 from ledger.operations.health import ServicePart
-from ledger.operations.hosting.needs import REMEDIES
+from ledger.operations.hosting.operator_tasks import REMEDIES
 from tests.operations.breakage.installation import LIMIT_SECONDS
 from tests.pages.reading import Read
 

@@ -21,7 +21,11 @@ def test_a_refused_service_role_is_told_and_watched_until_it_may_log_in(wards):
         owner.execute(f'alter role "{role}" nologin')
         faults = LedgerHealth(settings, settings.database_url).faults()
         assert "không được đăng nhập" in faults[ServicePart.DATABASE]
-        assert state_of(wards, "an").unwell == state_of(wards, "an", sparing=True).unwell == faults
+        assert (
+            state_of(wards, "an").faults_by_part
+            == state_of(wards, "an", sparing=True).faults_by_part
+            == faults
+        )
         owner.execute(f'alter role "{role}" login')
     assert state_of(wards, "an", sparing=True).faults == []
     assert state_of(wards, "an", sparing=True).stage is None  # its database is spared again
@@ -54,7 +58,7 @@ def test_reports_that_stand_still_are_told_though_the_ledger_is_well(wards):
     note_reports_trouble(wards.directory / "an", "kho không nhận")
     parts = SharedParts(wards)
     until(lambda: parts.unwell() == [ServicePart.REPORTS])
-    assert parts.of_ledgers() == {"an": {}, "binh": {}}
+    assert parts.faults_by_ledger() == {"an": {}, "binh": {}}
     assert needing(wards, "REPORTS_STALE") == ["an"]
 
 
@@ -65,30 +69,30 @@ def test_an_idle_ledger_stays_open_while_its_key_is_only_in_memory(wards, tmp_pa
         assert [status(client, "an"), status(client, "binh")] == [200, 200]
         away = key.rename(tmp_path / "app.key")
         app.ledgers.limits = QUICK._replace(idle=0)
-        until(lambda: "binh" not in app.ledgers.opened())
-        assert app.ledgers.opened() == ["an"]
+        until(lambda: "binh" not in app.ledgers.open_names())
+        assert app.ledgers.open_names() == ["an"]
         away.rename(key)
-        until(lambda: not app.ledgers.opened())
+        until(lambda: not app.ledgers.open_names())
 
 
 def test_keys_lost_in_use_are_told_though_another_worker_failed_to_open_first(wards, monkeypatch):
     found(wards, "an")
     lost = {}
-    monkeypatch.setattr(SharedParts, "of_ledgers", lambda _: {"an": {**lost}})
+    monkeypatch.setattr(SharedParts, "faults_by_ledger", lambda _: {"an": {**lost}})
     with serving(wards) as (app, client):
         assert status(client, "an") == 200
         (wards.directory / "an/keys/app.key").unlink()
         note_not_served(wards.directory / "an", "thiếu khóa ký")
         until(app.ledgers.faults, seconds=60)
-        lost |= state_of(wards, "an").unwell
+        lost |= state_of(wards, "an").faults_by_part
         assert "app.key" in app._faults()["sổ an: khóa ký"]
 
 
 def test_late_events_that_the_rounds_missed_are_signed_before_the_next_visit(wards, monkeypatch):
     head = found(wards, "an")
     late = {"an": {ServicePart.CHECKPOINT: "chờ lâu"}}
-    monkeypatch.setattr("api.switchboard.rounds._Tended.look", lambda *_: None)
-    monkeypatch.setattr(SharedParts, "of_ledgers", lambda _: late)
+    monkeypatch.setattr("api.switchboard.scheduler._LedgerJobs.poll", lambda *_: None)
+    monkeypatch.setattr(SharedParts, "faults_by_ledger", lambda _: late)
     with serving(wards, QUICK._replace(visit=10**9)):
         until(lambda: log_view(wards.settings_of("an")).size() == head)
 

@@ -15,10 +15,10 @@ from psycopg.conninfo import make_conninfo
 from starlette.testclient import TestClient
 
 from api.app import create_app
-from api.monitoring import OPEN as MONITORED
+from api.monitoring import MONITORING_PATHS as MONITORED
 from api.sign_in.demo_issuer import NAME as ISSUER
 from api.sign_in.demo_issuer import DemoIssuer
-from api.sign_in.guard import OPEN, OPEN_BELOW, SAFE
+from api.sign_in.guard import OPEN_PATHS, OPEN_PREFIXES, SAFE_METHODS
 from api.sign_in.identity import Identity
 from api.sign_in.sessions import COOKIE, BrowserSessions
 from api.switchboard.application import Switchboard
@@ -78,7 +78,9 @@ def _ways():
 @pytest.fixture(scope="module")
 def ways():
     """Every route; those that may change something come last."""
-    return sorted(_ways(), key=lambda way: (way.method not in SAFE, way.path.endswith("removal")))
+    return sorted(
+        _ways(), key=lambda way: (way.method not in SAFE_METHODS, way.path.endswith("removal"))
+    )
 
 
 @pytest.fixture(scope="module")
@@ -90,7 +92,7 @@ def register(postgres, tmp_path_factory):
 @pytest.fixture(scope="module")
 def twins(register):
     keys = register.directory.with_name("jwks.json")
-    keys.write_text(json.dumps(DemoIssuer(KEY, "").holding(None).as_dict()))
+    keys.write_text(json.dumps(DemoIssuer(KEY, "").key_set_for(None).as_dict()))
     own = {"THIDUA_ISSUER": ISSUER, "THIDUA_JWKS": str(keys)}
     made = []
     for name, cents in (("anphu", 17), ("binhloi", 29)):
@@ -113,7 +115,7 @@ def ask(register, twins):
             client.cookies.clear()
             headers = {"Origin": f"http://{host}", "Idempotency-Key": str(next(keys)), **headers}
             empty = {"json": {}} if address.startswith("/v1/") else {"data": {"nothing": ""}}
-            body = {} if method in SAFE else empty
+            body = {} if method in SAFE_METHODS else empty
             return client.request(method, f"http://{host}{address}", headers=headers, **body)
 
         yield sent
@@ -152,7 +154,7 @@ def test_no_session_token_or_reading_pass_opens_anything_of_another_ledger(ways,
         assert ask(a.host, "GET", "/v1/feeds/scores", shown).status_code == 200
     for way in ways:
         address = way.address(a.own)
-        is_open = way.path in {*OPEN, *MONITORED} or way.path.startswith(OPEN_BELOW)
+        is_open = way.path in {*OPEN_PATHS, *MONITORED} or way.path.startswith(OPEN_PREFIXES)
         status = ask(b.host, way.method, address, {}).status_code if is_open else 401
         for shown in credentials(a):
             answer = ask(b.host, way.method, address, shown)
@@ -163,7 +165,7 @@ def test_a_page_of_one_ledger_sends_nothing_to_another(ways, twins, ask):
     """Sibling hosts are one site to a browser, so it sends B's cookie with a form of A's page."""
     a, b = twins
     from_a = session(b) | {"Origin": f"http://{a.host}"}
-    for way in (way for way in ways if way.method not in SAFE):
+    for way in (way for way in ways if way.method not in SAFE_METHODS):
         for headers in (from_a, from_a | {"Sec-Fetch-Site": "same-site"}):
             answer = ask(b.host, way.method, way.address(b.own), headers)
             assert (way, answer.status_code) == (way, 403)
@@ -200,7 +202,7 @@ def test_no_answer_has_anything_of_the_ledger_that_was_asked_the_same_just_befor
     marked = set()
     for way in ways:
         accept = {} if way.path.startswith("/v1/") else {"Accept": "text/html"}
-        for by in READERS if way.method in SAFE else READERS[:1]:
+        for by in READERS if way.method in SAFE_METHODS else READERS[:1]:
             answers = []
             for twin, other in ((a, b), (b, a)):
                 address = way.address(twin.own, by)

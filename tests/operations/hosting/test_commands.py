@@ -15,7 +15,7 @@ from ledger import cli
 from ledger.operations.backup.files import unpack
 from ledger.operations.bootstrap import addresses, keyring, open_log
 from ledger.operations.bootstrap.opening import configured
-from ledger.operations.first_start.address import opens
+from ledger.operations.first_start.address import is_setup_secret
 from ledger.operations.hosting.adding import add_ledger, drop_database, has_database
 from ledger.operations.hosting.listing import read_listing
 from ledger.operations.hosting.state import state_of
@@ -88,7 +88,10 @@ def test_a_new_address_is_given_only_while_the_ledger_is_empty(register, thidua)
     first, second = secret(said), secret(thidua("ledgers", "add", "an", **service))
     an = register.settings_of("an")
     with configured(an) as ledger:
-        assert (opens(ledger, an.data, first), opens(ledger, an.data, second)) == (False, True)
+        assert (
+            is_setup_secret(ledger, an.data, first),
+            is_setup_secret(ledger, an.data, second),
+        ) == (False, True)
 
     for words, told in [
         (("An_1", "--host", "https://x.vn"), "tên sổ «An_1».*\ntên miền «https://x.vn»"),
@@ -239,7 +242,7 @@ def test_a_stored_ledger_moves_in_and_out_and_in_again(register, thidua, office,
     shutil.copytree(an.data / "keys", office / "keys")
     thidua("restore", file, **alone)
     thidua("ledgers", "remove", "an")
-    assert (register.names(), register.name_at("an.localhost")) == (["binh"], None)
+    assert (register.names(), register.name_for_host("an.localhost")) == (["binh"], None)
     assert "không có sổ «an»" in thidua("--ledger", "an", "events", status=2)
     thidua(*grant("hai", **by), **alone)
     publish(Settings(data=office, ledgers=None, database_url=None))

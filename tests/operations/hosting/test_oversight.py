@@ -12,6 +12,7 @@ from ledger import cli
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
 from ledger.log.serving import witness_app
+from ledger.log.view import Proven
 from ledger.log.witness import Witness
 from ledger.operations.bootstrap import (
     addresses,
@@ -27,7 +28,7 @@ from ledger.proofs.merkle.keys import ED25519
 from ledger.proofs.merkle.note import Note, sign
 from ledger.proofs.merkle.witnessing import AddCheckpoint
 from ledger.proofs.signing.keys import SigningKey
-from ledger.questions.inspecting.proof import proof_line, proof_view
+from ledger.questions.inspecting.proof import ProofTold, proof_line, proof_view
 from tests import server
 from tests.exports.reporting.reading import ask
 from tests.log.logged import LOG, WITNESS, roll_back
@@ -72,7 +73,7 @@ def test_an_introduced_log_keeps_its_key(tmp_path):
 
     assert offered(LOG, by=replace(INVITED, secret="khac")) == 403
     assert offered(other, LOG) == 403
-    assert offered(LOG.named("xa-khac.example.vn/so"), LOG) == 404
+    assert offered(LOG.derived_for("xa-khac.example.vn/so"), LOG) == 404
     assert said == []
     assert offered(LOG) == 200
     assert offered(other) == 403
@@ -97,6 +98,11 @@ def shown(settings):
         open_log(settings, where.service, keyring(settings)).catch_up()
         with closing(open_ledger(where.service, None, pool=1, log=log_view(settings))) as ledger:
             return proof_line(proof_view(ledger, ledger.journal.head()[0]))
+
+
+def test_a_checkpoint_without_a_cosignature_is_not_called_confirmed():
+    proof = ProofTold(position=1, state=Proven.WITNESSED, says="", size=1)
+    assert proof_line(proof) == "Sổ chưa có xác nhận độc lập"
 
 
 def test_one_command_has_all_ledgers_witnessed_and_later_ones_too(wards, thidua, tmp_path):

@@ -11,7 +11,7 @@ from api.overview.application import operator_app
 from api.switchboard.application import Switchboard
 from ledger.operations.bootstrap import log_view
 from ledger.operations.hosting.listing import LISTING
-from ledger.operations.hosting.needs import overview
+from ledger.operations.hosting.operator_tasks import overview
 from ledger.operations.hosting.outcomes import LastRun, note_outcome
 from ledger.operations.hosting.saved_keys import save_keys
 from ledger.operations.hosting.state import SILENT, LedgerState
@@ -96,7 +96,7 @@ def test_the_service_shows_a_witness_and_its_absence_without_opening_the_ledger(
         client = TestClient(app, "http://localhost", client=("127.0.0.1", 1))
         page, (row,) = client.get("/").text, client.get("/ledgers.json").json()["ledgers"]
         assert client.get("/static/ledger.css").status_code == 200
-        assert not app.ledgers.opened()
+        assert not app.ledgers.open_names()
     assert (row["stage"], row["last_witness"]["here"]) == ("OPEN", True)
     assert ("nhân chứng tinh: không trả lời" in page, "tại chỗ" in page) == (True, True)
     assert "p-an" not in page + json.dumps(row)

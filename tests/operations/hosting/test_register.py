@@ -28,10 +28,10 @@ def test_each_ledger_has_its_own_database_role_keys_and_address(wards: Register)
             psycopg.connect(make_conninfo(where.service, dbname=wards.listing("binh").database))
 
     running = Register(wards.service, wards.server)
-    assert running.name_at("AN.localhost.:8000") == "an"
-    assert running.name_at("so.cat.example") is None
+    assert running.name_for_host("AN.localhost.:8000") == "an"
+    assert running.name_for_host("so.cat.example") is None
     add_ledger(wards, "cat", host="So.Cat.example")
-    assert running.name_at("so.cat.example") == "cat"
+    assert running.name_for_host("so.cat.example") == "cat"
     assert running.settings_of("cat").address == "https://so.cat.example"
 
 
@@ -45,7 +45,11 @@ def test_the_state_of_a_damaged_ledger_names_every_fault(wards: Register):
 
     damaged, sound, copy = states_of(wards)
 
-    assert (sound.stage, sound.faults, wards.name_at("binh.localhost")) == ("EMPTY", [], "binh")
+    assert (sound.stage, sound.faults, wards.name_for_host("binh.localhost")) == (
+        "EMPTY",
+        [],
+        "binh",
+    )
     assert "name phải trùng tên thư mục" in copy.faults[0]
     database, key = damaged.faults
     assert "không có cơ sở dữ liệu" in database

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 import pytest
 
 from ledger.operations.hosting.adding import add_ledger, drop_database
-from ledger.operations.hosting.needs import overview
+from ledger.operations.hosting.operator_tasks import overview
 from ledger.operations.hosting.state import state_of
 from tests.operations.hosting.test_commands import (  # noqa: F401 — fixtures
     ADMIN,

@@ -11,7 +11,7 @@ from ledger.exports.reporting import access
 from ledger.exports.reporting.layout import TABLES
 from ledger.journal.server.addresses import address_for, for_role
 from ledger.log.alarm import CannotRun
-from ledger.log.appointment import release
+from ledger.log.appointment import remove_appointed_witness
 from ledger.log.view import LogView
 from ledger.operations.bootstrap import keyring
 from ledger.operations.hosting.adding import drop_database
@@ -77,7 +77,7 @@ def test_a_writer_that_was_lost_with_its_server_gets_a_password_that_is_kept(
     with server.database(wards.server) as owner:
         monkeypatch.setenv("THIDUA_REPORTS_OWNER_URL", owner)
         lost = {"THIDUA_REPORTS_URL": for_role(owner, role(), "cu", application_name="an")}
-        write_listing(wards.directory / "an", replace(wards.listing("an"), own=lost))
+        write_listing(wards.directory / "an", replace(wards.listing("an"), own_settings=lost))
         for _ in range(2):
             thidua("ledgers", "reports", "an")
             kept = conninfo_to_dict(wards.settings_of("an").reports_url)
@@ -115,13 +115,13 @@ def test_a_derived_address_keeps_all_but_the_owner_s_credentials(postgres, tmp_p
 def test_releasing_a_witness_undoes_its_entry_but_no_change_by_hand(tmp_path):
     view, file = LogView(tmp_path, verify), tmp_path / "policy"
     file.write_text(before := f"log {LOG.vkey}\nquorum none\n")
-    INVITED.enter(view, LOG.name)
+    INVITED.add_to_policy(view, LOG.name)
     entered = file.read_text()
-    release(view)
+    remove_appointed_witness(view)
     assert file.read_text() == before
     file.write_text(entered.replace("quorum", "group g any") + "quorum g\n")
     with pytest.raises(CannotRun, match="sửa tay"):
-        release(view)
+        remove_appointed_witness(view)
 
 
 @pytest.mark.slow
@@ -152,7 +152,7 @@ def test_a_ledger_that_moved_out_publishes_without_the_province(
 @pytest.mark.slow
 def test_a_ledger_that_moved_out_leaves_no_rows(wards, thidua, tmp_path, monkeypatch):
     binh = keyring(wards.settings_of("binh")).app().origin
-    logs = " union ".join(f"select {t.names[0]} from reports.{t.name}" for t in TABLES)
+    logs = " union ".join(f"select {t.column_names[0]} from reports.{t.name}" for t in TABLES)
     with server.database(wards.server) as owner:
         monkeypatch.setenv("THIDUA_REPORTS_OWNER_URL", owner)
         thidua("ledgers", "reports")

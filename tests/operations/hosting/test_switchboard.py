@@ -24,7 +24,7 @@ from api import heavy_work
 from api.problems import NotServed
 from api.routes import events as routes
 from api.sign_in.sessions import COOKIE
-from api.switchboard import rounds
+from api.switchboard import scheduler
 from api.switchboard.application import Switchboard
 from api.switchboard.ledgers import Limits
 from ledger.accounts.sessions import begin
@@ -48,10 +48,10 @@ from ledger.operations.bootstrap.opening import configured
 from ledger.operations.health import ServicePart
 from ledger.operations.hosting.adding import add_ledger
 from ledger.operations.hosting.listing import LISTING, REMOVED, write_listing
-from ledger.operations.hosting.oversight import appoint
 from ledger.operations.hosting.register import Register
+from ledger.operations.hosting.shared_services import appoint_witness
 from ledger.operations.hosting.state import state_of
-from ledger.operations.successor_log import succeed
+from ledger.operations.successor_log import begin_successor_log
 from ledger.proofs.signing.promises import Promises
 from tests.journal.putting import PAPER
 from tests.log import trees
@@ -99,35 +99,35 @@ def sessions(register: Register, name: str, condition: str = "true") -> int:
 
 
 def test_ledgers_are_found_by_host_as_they_come_and_go_and_idle_ones_are_closed(wards):
-    with serving(wards, QUICK._replace(open=1)) as (app, client):
+    with serving(wards, QUICK._replace(most_open=1)) as (app, client):
         assert [status(client, "an", "/healthz"), status(client, "cat")] == [200, 404]
         page = client.get("http://cat.localhost/", headers={"Accept": "text/html"})
         (style,) = re.findall(b"<style>(.+)</style>", page.content)
         allowed = f"style-src 'sha256-{b64encode(sha256(style).digest()).decode()}'"
         assert allowed in page.headers["content-security-policy"]
         assert client.get("http://localhost/readyz").json() == {"status": "ok"}
-        assert app.ledgers.opened() == []
+        assert app.ledgers.open_names() == []
 
         add_ledger(wards, "cat")
         assert [status(client, "an"), status(client, "cat")] == [200, 200]
-        until(lambda: app.ledgers.opened() == ["cat"] and not sessions(wards, "an"))
+        until(lambda: app.ledgers.open_names() == ["cat"] and not sessions(wards, "an"))
         assert status(client, "an") == 200
 
         (wards.directory / "an" / LISTING).rename(wards.directory / "an" / REMOVED)
         assert status(client, "an") == 404
         app.ledgers.limits = QUICK._replace(idle=0)
-        until(lambda: not app.ledgers.opened() and not sessions(wards, "cat"))
+        until(lambda: not app.ledgers.open_names() and not sessions(wards, "cat"))
 
 
 def test_a_host_name_that_two_ledgers_claim_is_not_served(wards):
     binh = wards.listing("binh")
     write_listing(wards.directory / "binh", replace(binh, host="an.localhost"))
     with serving(wards) as (app, client):
-        assert (status(client, "an"), app.ledgers.opened()) == (404, [])
+        assert (status(client, "an"), app.ledgers.open_names()) == (404, [])
         for name in ("an", "binh"):
             assert "một sổ khác cũng ghi tên miền an.localhost" in state_of(wards, name).faults
         write_listing(wards.directory / "binh", binh)
-        assert (status(client, "an"), app.ledgers.opened()) == (200, ["an"])
+        assert (status(client, "an"), app.ledgers.open_names()) == (200, ["an"])
 
 
 def test_a_ledger_that_cannot_open_is_refused_told_and_tried_again(wards, tmp_path, capsys):
@@ -176,7 +176,7 @@ def test_a_ledger_that_cannot_open_is_refused_told_and_tried_again(wards, tmp_pa
 
 
 def test_a_ledger_that_hangs_under_a_flood_takes_only_its_share(wards, monkeypatch):
-    monkeypatch.setattr(heavy_work.LIGHT, "waiting", 10)
+    monkeypatch.setattr(heavy_work.LIGHT, "max_waiting", 10)
     monkeypatch.setattr(heavy_work.LIGHT, "at_once", 3)
     with (
         serving(wards) as (_, client),
@@ -228,7 +228,7 @@ def test_waiting_readers_take_only_their_ledgers_share_and_keep_it_open(wards, m
         register_unit("binh")
         assert streams(of_binh) == ["unit/binh"]
         app.ledgers.limits = QUICK._replace(idle=0)
-        until(lambda: app.ledgers.opened() == ["an"])
+        until(lambda: app.ledgers.open_names() == ["an"])
         assert not any(answer.done() for answer in of_an)
         register_unit("an")
         assert [*map(streams, of_an)] == [["unit/an"]] * 10
@@ -255,7 +255,7 @@ def test_heavy_turns_are_shared_and_those_that_hang_make_way(monkeypatch):
 
 
 def test_at_the_limit_of_connections_an_idle_one_makes_room(postgres, monkeypatch):
-    monkeypatch.setattr(BUDGET, "most", 2)
+    monkeypatch.setattr(BUDGET, "limit", 2)
     monkeypatch.setattr(connection_budget, "WAIT_SECONDS", 0.05)
     with closing(Pool(postgres, size=5, patience=1, idle_in_transaction=60)) as pool:
         first, second = pool.getconn(), pool.getconn()
@@ -274,7 +274,7 @@ def test_closed_ledgers_sign_report_and_send_once_though_one_hangs(postgres, tmp
     ):
         own = {"THIDUA_SMTP": f"plain://127.0.0.1:{silent.getsockname()[1]}"}
         own["THIDUA_MAIL_FROM"] = "so@an.example"
-        write_listing(tmp_path / "an", replace(wards.listing("an"), own=own))
+        write_listing(tmp_path / "an", replace(wards.listing("an"), own_settings=own))
         found(wards, "an")
         queue_letter(wards, "an")
         binh, limits = wards.settings_of("binh"), QUICK._replace(visit=0.5)
@@ -295,14 +295,14 @@ def test_closed_ledgers_sign_report_and_send_once_though_one_hangs(postgres, tmp
                 until(lambda: letters.latest_round(ledger, reminders.OWED))
             queue_letter(wards, "binh")
             until(lambda: binh.mail_file.exists() and "Thu cua" in binh.mail_file.read_text())
-            assert one.ledgers.opened() == other.ledgers.opened() == []
+            assert one.ledgers.open_names() == other.ledgers.open_names() == []
             silent.close()
         assert binh.mail_file.read_text().count("Thu cua binh") == 1
 
 
 def test_a_ledger_whose_settings_are_unusable_stops_no_other_ledgers_log(wards):
     own = {"THIDUA_TSA_ROOTS": "~khong-co-ai/goc.pem"}
-    write_listing(wards.directory / "an", replace(wards.listing("an"), own=own))
+    write_listing(wards.directory / "an", replace(wards.listing("an"), own_settings=own))
     with serving(wards) as (_, client):
         assert [status(client, "an"), status(client, "binh")] == [503, 200]
         events = found(wards, "binh")
@@ -324,14 +324,16 @@ def test_an_open_ledger_goes_on_in_a_successor_log_and_an_old_alarm_ends(wards):
         until(lambda: log_view(settings).alarm() is None)
 
         with closing(Promises(promise_file(settings))) as promises:
-            promises.ready()
+            promises.ensure_writable()
             promises.promise([(events + 1, bytes(32))])
         assert ServicePart.HISTORY in faults()
 
         def succeeded() -> bool:
             with suppress(CannotRun), addresses(settings) as where:  # while a round has the log
                 by, keys = Actor(person="p-an", body="TT", role=Role.ADMIN), keyring(settings)
-                return bool(succeed(settings, where, keys, by=by, reason="mất", document=PAPER))
+                return bool(
+                    begin_successor_log(settings, where, keys, by=by, reason="mất", document=PAPER)
+                )
             return False
 
         until(succeeded)
@@ -341,12 +343,12 @@ def test_an_open_ledger_goes_on_in_a_successor_log_and_an_old_alarm_ends(wards):
 def test_a_busy_ledger_is_checked_once_after_a_witness_is_appointed_and_signs_on(wards, tmp_path):
     """Its jobs never rest all at once, so it keeps what they had opened before."""
     ledgers, events = Switchboard(wards).ledgers, found(wards, "an")
-    tended = rounds._Tended(ledgers.slot("an"), ledgers, threading.Event())
-    tended.run(rounds._CHECK)
-    tended.equip()
+    tended = scheduler._LedgerJobs(ledgers.slot("an"), ledgers, threading.Event())
+    tended.run(scheduler._CHECK)
+    tended.open_tools()
     with trees.served(witness_in(tmp_path, [])) as address, closing(tended.tools.ledger):
-        appoint(wards, replace(INVITED, address=address))
-        for kind in (rounds._LOG, rounds._CHECK, rounds._LOG):
+        appoint_witness(wards, replace(INVITED, address=address))
+        for kind in (scheduler._LOG, scheduler._CHECK, scheduler._LOG):
             assert tended.may_begin(kind)
             tended.run(kind)
     assert log_view(wards.settings_of("an")).size() == events
@@ -365,7 +367,7 @@ def test_a_ledger_that_leaves_while_a_request_finds_it_is_closed_after_that(ward
 def test_the_search_for_an_unknown_host_keeps_no_ledger_waiting(wards):
     with serving(wards, Limits(tick=600)) as (app, client), ThreadPoolExecutor(2) as crowd:
         assert status(client, "an", "/healthz") == 200
-        until(lambda: app._rounds._tended)
+        until(lambda: app._rounds._jobs_by_ledger)
         (wards.directory / "cat").mkdir()
         os.mkfifo(slow := wards.directory / "cat" / LISTING)
         unknown = crowd.submit(status, client, "khong-co")

@@ -21,7 +21,7 @@ from ledger.ledger import Ledger
 from ledger.mail import letters
 from ledger.operations.bootstrap import addresses, keyring, open_log
 from ledger.operations.bootstrap.opening import configured, today
-from ledger.projections.papers import paper_code
+from ledger.projections.cited_documents import paper_code
 from ledger.rulebook.regulation import from_text
 from ledger.settings import Settings
 from tests.regulations.federation import (
@@ -90,7 +90,7 @@ class Twin(Federation):
             )
 
         def draft(act: str, typed) -> str:
-            return forms.keep(ledger, by=CLERK, act=act, place={}, typed=typed).id
+            return forms.save_form(ledger, by=CLERK, act=act, place={}, typed=typed).id
 
         return {
             "files/{sha256}": ledger.keep_file(table, "text/plain", by=CLERK, command="f").sha256,
@@ -98,7 +98,7 @@ class Twin(Federation):
             "cases/{id}": case,
             "cases/{case}": case,
             "forms/{id}": draft("unit.register", [("name", name)]),
-            "regulations/{id}": draft("regulation.issue", Draft.of(self._text, {}).typed),
+            "regulations/{id}": draft("regulation.issue", Draft.of(self._text, {}).as_fields),
             "inbox/{id}": self._dropped(ledger, f"{name}.csv"),
             "unit-list/{id}": sent("unit-list", table, season="2026"),
             "season-files/{id}": sent(season_files.ACT, packed.getvalue()),

@@ -12,7 +12,7 @@ from ledger.proofs.merkle.keys import ED25519, SignerKey, VerifierKey
 from ledger.proofs.merkle.note import Note, SignatureLine, sign
 from ledger.proofs.merkle.proof_text import TlogProof
 from ledger.proofs.merkle.proofs import consistency_proof, inclusion_proof
-from ledger.proofs.merkle.reading import HASH_BYTES
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES
 from ledger.proofs.merkle.tiles import WIDTH, Tile, new_tiles
 from ledger.proofs.merkle.tree import leaf_hashes, root_of
 

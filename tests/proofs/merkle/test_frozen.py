@@ -30,7 +30,7 @@ def entries():
             oid=oid_of(sha256(f"khóa {n % 7}".encode()).digest(), f"unit/{n % 7}"),
             ov=1 if before is None else before.ov + 1,
             p=None if before is None else before.leaf,
-        ).signed(ORIGIN, APP.sign)
+        ).signed_copy(ORIGIN, APP.sign)
         yield heads[n % 7].bytes
 
 
@@ -65,4 +65,4 @@ def test_what_was_written_first_is_read_and_believed():
     assert verify(APP.public, entry.message(ORIGIN), entry.sig)
     proof = TlogProof.parse(FROZEN["proof"])
     opened = proof.open(entry.leaf, Policy.parse(FROZEN["policy"]), verify)
-    assert (proof.index, opened.checkpoint.size, len(opened.witnessed)) == (SHOWN, SIZE, 3)
+    assert (proof.index, opened.checkpoint.size, len(opened.cosigning_times)) == (SHOWN, SIZE, 3)

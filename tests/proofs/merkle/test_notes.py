@@ -8,10 +8,10 @@ from hypothesis import strategies as st
 
 from ledger.proofs.merkle.checkpoint import Checkpoint
 from ledger.proofs.merkle.keys import SignerKey, VerifierKey, key_id
-from ledger.proofs.merkle.note import SIGNATURES, Note, open_note
+from ledger.proofs.merkle.note import MAX_SIGNATURES, Note, open_note
 from ledger.proofs.merkle.policy import Policy
 from ledger.proofs.merkle.proof_text import TlogProof
-from ledger.proofs.merkle.reading import TEXT_BYTES, MalformedText, NoteError, ProofError
+from ledger.proofs.merkle.strict_parsing import MAX_TEXT_BYTES, MalformedText, NoteError, ProofError
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.merkle.witnessing import (
     AddCheckpoint,
@@ -113,8 +113,8 @@ def test_a_verifier_key_that_is_not_its_own_is_refused(vkey):
         (b"a\n\n\xe2\x80\x94 a AAAAAAB=\n", "dòng 3"),
         (b"a\n\n\xe2\x80\x94 a+b AAAAAAA=\n", "dòng 3"),
         (b"a\n\n\xe2\x80\x94 a AAAA AAA=\n", "dòng 3"),
-        (b"a\n\n" + b"\xe2\x80\x94 a AAAAAAA=\n" * (SIGNATURES + 1), "dòng 3"),
-        (b"a" * (TEXT_BYTES + 1), "ghi chú"),
+        (b"a\n\n" + b"\xe2\x80\x94 a AAAAAAA=\n" * (MAX_SIGNATURES + 1), "dòng 3"),
+        (b"a" * (MAX_TEXT_BYTES + 1), "ghi chú"),
     ],
 )
 def test_what_is_no_note_is_refused_with_its_place(data, place):
@@ -145,7 +145,7 @@ def test_a_proof_file_opens_and_says_who_witnessed():
     proof = TlogProof.parse(KNOWN.proof(42).text())
     opened = proof.open(KNOWN.leaf(42), POLICY, verify)
     assert opened.checkpoint == KNOWN.checkpoint()
-    assert opened.witnessed == {"a": NOON, "b": NOON + 1, "c": NOON + 2}
+    assert opened.cosigning_times == {"a": NOON, "b": NOON + 1, "c": NOON + 2}
 
 
 def test_a_proof_file_with_extra_data_reads_and_writes_the_same():
@@ -202,7 +202,7 @@ def test_a_reader_reads_or_refuses_and_never_fails(real, at, cut, put):
 
 def test_the_policy_asks_for_its_quorum():
     two, one = KNOWN.note(cosigned=WITNESSES[1:]), KNOWN.note(cosigned=WITNESSES[2:])
-    assert POLICY.open(two, verify).witnessed == {"b": NOON, "c": NOON + 1}
+    assert POLICY.open(two, verify).cosigning_times == {"b": NOON, "c": NOON + 1}
     with pytest.raises(NoteError, match="chưa đủ nhân chứng theo g: c đồng ký"):
         POLICY.open(one, verify)
     with pytest.raises(NoteError, match="nhật ký"):
@@ -222,7 +222,7 @@ def test_groups_stand_in_groups():
 
 def test_a_policy_may_ask_for_no_witness():
     alone = Policy.parse(f"log {LOG.vkey}\nquorum none\n")
-    assert alone.open(KNOWN.note(cosigned=()), verify).witnessed == {}
+    assert alone.open(KNOWN.note(cosigned=()), verify).cosigning_times == {}
 
 
 @pytest.mark.parametrize(
@@ -269,7 +269,7 @@ def test_a_witness_whose_key_is_of_another_kind_counts_as_absent():
         f"witness pq {ML_DSA} https://pq.test/\nwitness ec {vkey('ec.test', 0x02, b'der')}\n"
         "group g 1 a pq ec\nquorum g\n"
     )
-    assert policy.open(NOTE, verify).witnessed == {"a": NOON}
+    assert policy.open(NOTE, verify).cosigning_times == {"a": NOON}
     assert list(policy.skipped) == [2, 4, 5]
     assert [line.partition(",")[0] for line in policy.warnings()] == ["chính sách nhân chứng"] * 3
     assert "nhan-chung.test/pq (ML-DSA-44)" in policy.warnings()[1]

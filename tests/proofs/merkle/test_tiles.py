@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ledger.proofs.merkle.reading import LARGEST, MalformedText, ProofError
+from ledger.proofs.merkle.strict_parsing import MAX_NUMBER, MalformedText, ProofError
 from ledger.proofs.merkle.tiles import (
     ENTRY_BYTES,
     WIDTH,
@@ -19,7 +19,7 @@ from ledger.proofs.merkle.tiles import (
     unpack_entries,
 )
 
-indices = st.one_of(st.integers(0, LARGEST), st.sampled_from([0, 999, 1000, 999_999, 1_000_000]))
+indices = st.one_of(st.integers(0, MAX_NUMBER), st.sampled_from([0, 999, 1000, 999_999, 1_000_000]))
 widths = st.integers(1, WIDTH)
 
 

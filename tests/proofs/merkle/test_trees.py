@@ -16,7 +16,7 @@ from ledger.proofs.merkle.proofs import (
     verify_consistency,
     verify_inclusion,
 )
-from ledger.proofs.merkle.reading import HASH_BYTES, LARGEST, ProofError
+from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MAX_NUMBER, ProofError
 from ledger.proofs.merkle.tiles import HEIGHT, WIDTH, Tile, new_tiles, tiles_of
 from ledger.proofs.merkle.tree import EMPTY_ROOT, Frontier, leaf_hash, node_hash, root_of
 from tests.log.trees import over
@@ -229,10 +229,10 @@ def test_a_proof_in_a_tree_of_the_largest_size_reads_no_more_than_its_height():
         asked.append(Tile(level, n, width))
         return bytes(HASH_BYTES) * width
 
-    proof = inclusion_proof(LARGEST // 3, LARGEST, made_up)
+    proof = inclusion_proof(MAX_NUMBER // 3, MAX_NUMBER, made_up)
     assert len(proof) == 63
     assert len(asked) == len(set(asked)) <= 16
-    root_by_inclusion(bytes(32), LARGEST // 3, LARGEST, proof)
+    root_by_inclusion(bytes(32), MAX_NUMBER // 3, MAX_NUMBER, proof)
 
 
 def test_equal_sizes_and_the_empty_tree_need_no_proof():
@@ -246,7 +246,7 @@ def test_equal_sizes_and_the_empty_tree_need_no_proof():
 
 
 @pytest.mark.parametrize(
-    ("old", "new"), [(-1, 3), (4, 3), (3, LARGEST + 1), (-2, -1)]
+    ("old", "new"), [(-1, 3), (4, 3), (3, MAX_NUMBER + 1), (-2, -1)]
 )  # fmt: skip
 def test_sizes_that_no_tree_can_have_are_refused(old, new):
     for make in (consistency_proof, inclusion_proof):

@@ -12,7 +12,7 @@ from ledger.proofs.merkle.cosignature import cosigned_message
 from ledger.proofs.merkle.keys import SignerKey, VerifierKey
 from ledger.proofs.merkle.note import Note, open_note, sign
 from ledger.proofs.merkle.proofs import verify_consistency, verify_inclusion
-from ledger.proofs.merkle.reading import ProofError
+from ledger.proofs.merkle.strict_parsing import ProofError
 from ledger.proofs.merkle.tiles import tile_path
 from ledger.proofs.merkle.tree import (
     EMPTY_ROOT,
@@ -125,7 +125,7 @@ def test_the_note_of_the_specification_opens():
     key = VerifierKey.parse(vkey)
     assert key.text() == vkey
     note = Note.parse(data)
-    assert note.written() == data
+    assert note.full_text() == data
     assert open_note(note, [key], verify) == note.signatures
 
 
@@ -162,7 +162,7 @@ def test_the_cosigned_checkpoint_of_the_specification_reads():
         "oyin1nPZqhf5nNo0xUe+mbIUBkBIfZ+qnA==\n"
     )
     note = Note.parse(data)
-    assert note.written() == data
+    assert note.full_text() == data
     assert Checkpoint.parse(note.text).size == 20852163
     assert Checkpoint.parse(note.text).text() == BEHIND_THE_SOFA
     assert note.signatures[1].cosigned_at() == 1679315147

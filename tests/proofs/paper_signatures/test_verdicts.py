@@ -31,10 +31,15 @@ from pypdf.generic import NameObject, NumberObject, RectangleObject, StreamObjec
 from ledger.demo import authority as invented
 from ledger.demo.authority import new_key_holder, painted_over
 from ledger.kernel.refusals import Refused
-from ledger.proofs.paper_signatures.heads import head_in
+from ledger.proofs.paper_signatures.document_heading import parse_paper_head
 from ledger.proofs.paper_signatures.pdf_process import report_on
 from ledger.proofs.paper_signatures.reader import pdf_reader
-from ledger.proofs.paper_signatures.trust import TrustItem, items_in, items_of_folder, trust_store
+from ledger.proofs.paper_signatures.trust import (
+    TrustItem,
+    items_of_folder,
+    trust_items_in,
+    trust_store,
+)
 from ledger.proofs.paper_signatures.verdicts import verdict_on
 from tests.proofs.paper_signatures.signing import (
     AT,
@@ -476,7 +481,7 @@ def test_a_file_over_the_limits_is_unreadable_and_spoils_no_other():
     ],
 )  # fmt: skip
 def test_a_head_is_read_only_where_it_is_beyond_doubt(text, written, line):
-    assert head_in(text, written).line == line
+    assert parse_paper_head(text, written).line == line
 
 
 def test_certificates_come_in_any_usual_format_and_a_persons_own_is_not_taken():
@@ -484,17 +489,17 @@ def test_certificates_come_in_any_usual_format_and_a_persons_own_is_not_taken():
     chain = [one.certificate for one in (own.root, own.issuer, own.person)]
     pem = b"".join(one.public_bytes(Encoding.PEM) for one in chain).replace(b"\n", b"\r\n")
     for file in pem, pkcs7.serialize_certificates(chain, Encoding.DER):
-        assert sorted(one.kind for one in items_in("a", file)) == ["ISSUER", "ROOT"]
+        assert sorted(one.kind for one in trust_items_in("a", file)) == ["ISSUER", "ROOT"]
     listed = revocations(own.issuer)
-    assert items_in("a", bundle(lists=[listed])) == [listed]
-    mixed = trust_store(items_in("a", bundle(own.issuer, misnamed_root(), lists=[listed])))
+    assert trust_items_in("a", bundle(lists=[listed])) == [listed]
+    mixed = trust_store(trust_items_in("a", bundle(own.issuer, misnamed_root(), lists=[listed])))
     assert (mixed.certificates, mixed.revocation_lists) == ((own.issuer.der,), (listed.der,))
 
 
 def test_a_file_that_is_of_no_use_is_refused_with_its_cause():
     for name, (file, cause) in mistaken_files().items():
         with pytest.raises(Refused, match=f"«{name}» [^;]*{cause}"):
-            items_in(name, file)
+            trust_items_in(name, file)
 
 
 def test_the_command_needs_no_ledger_and_trusts_a_root_that_is_named_after_its_fingerprint(

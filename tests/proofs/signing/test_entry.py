@@ -11,15 +11,15 @@ import rfc8785
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.strict_parsing import MalformedText
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import (
     Entry,
     commitment_to,
-    leaf_linked,
+    linked_leaf_of,
     message_over,
     oid_of,
-    signature_if_made,
+    signature_if_matching,
     unsigned_entry,
     with_signature,
 )
@@ -29,8 +29,8 @@ from ledger.proofs.signing.signatures import verify
 ORIGIN = "thidua.example.vn/ha-dong"
 KEY = AppKey.new(f"{ORIGIN}/app")
 AT = datetime(2026, 11, 26, 19, 26, 58, 238464, tzinfo=UTC)
-FIRST = Entry(AT, b"c" * 32, KEY.k, b"o" * 32, 1, None).signed(ORIGIN, KEY.sign)
-SECOND = Entry(AT, b"d" * 32, KEY.k, b"o" * 32, 2, FIRST.leaf).signed(ORIGIN, KEY.sign)
+FIRST = Entry(AT, b"c" * 32, KEY.k, b"o" * 32, 1, None).signed_copy(ORIGIN, KEY.sign)
+SECOND = Entry(AT, b"d" * 32, KEY.k, b"o" * 32, 2, FIRST.leaf).signed_copy(ORIGIN, KEY.sign)
 
 hashes = st.binary(min_size=32, max_size=32)
 entries = st.builds(
@@ -170,7 +170,7 @@ def test_a_commitment_is_hmac_sha256(length, data):
 
 def _made(data, at, c, oid, ov, p):
     """What is found of bytes without reading them; reading them must give the very same."""
-    made = signature_if_made(data, at, c, oid.hex().encode(), ov, p)
+    made = signature_if_matching(data, at, c, oid.hex().encode(), ov, p)
     if made is not None:
         k, unsigned, sig = made
         if re.fullmatch(rb"[0-9a-f]{8}", k):  # else no key has this id
@@ -187,7 +187,7 @@ def _parts(entry):
 def test_an_entry_as_made_is_found_without_reading_it(entry):
     made = _made(entry.bytes, *_parts(entry))
     assert made == (entry.k.encode(), entry.unsigned, entry.sig)
-    assert leaf_linked(entry.bytes) == entry.p
+    assert linked_leaf_of(entry.bytes) == entry.p
 
 
 edits = st.lists(
@@ -211,7 +211,7 @@ def test_what_is_found_of_edited_bytes_is_what_reading_them_gives(entry, edits, 
         data = data[:at] + put + data[at + gone :]
     made = _made(data, *_parts(entry))
     assert made is None or len(data) == len(entry.bytes)
-    leaf_linked(data)
+    linked_leaf_of(data)
 
 
 @given(
@@ -227,27 +227,27 @@ def test_what_is_made_of_no_event_is_not_found_either(at, c, oid, ov, p, sig, k)
     unsigned = unsigned_entry(at, c, k, oid.hex().encode(), ov, p)
     data = with_signature(unsigned, sig)
     _made(data, at, c, oid, ov, p)
-    assert signature_if_made(data[:-1], at, c, oid.hex().encode(), ov, p) is None
+    assert signature_if_matching(data[:-1], at, c, oid.hex().encode(), ov, p) is None
 
 
 @pytest.mark.parametrize("many", [63, 65, 66])
 def test_a_signature_of_another_length_is_none(many):
     data = replace(SECOND, sig=b"\xff" * many).bytes
-    assert signature_if_made(data, *_listed(SECOND)) is None
-    assert signature_if_made(SECOND.bytes, *_listed(SECOND)) is not None
+    assert signature_if_matching(data, *_listed(SECOND)) is None
+    assert signature_if_matching(SECOND.bytes, *_listed(SECOND)) is not None
 
 
 @pytest.mark.parametrize("changed", [{"ov": 1}, {"p": None}, {"ov": 0}, {"ov": -1}, {"ov": 2**53}])
 def test_a_version_that_no_entry_has_is_not_found(changed):
     other = replace(SECOND, **changed)
-    assert signature_if_made(other.bytes, *_listed(other)) is None
+    assert signature_if_matching(other.bytes, *_listed(other)) is None
 
 
 @pytest.mark.parametrize("length", range(140))
 def test_the_end_of_an_entry_alone_is_nothing(length):
     for part in (SECOND.bytes[len(SECOND.bytes) - length :], SECOND.bytes[:length]):
-        assert signature_if_made(part, *_listed(SECOND)) is None
-        leaf_linked(part)
+        assert signature_if_matching(part, *_listed(SECOND)) is None
+        linked_leaf_of(part)
 
 
 def _listed(entry):

@@ -21,7 +21,7 @@ ORIGIN = "thidua.example.vn/ha-dong"
 @pytest.mark.parametrize("message", [b"", b"entry", bytes(range(256)) * 9])
 def test_a_key_signs_the_same_bytes_as_another_library(message):
     made = SigningKey.new(ORIGIN)
-    for key in (made, SigningKey.parse(made.text()), made.named(f"{ORIGIN}/tiep")):
+    for key in (made, SigningKey.parse(made.text()), made.derived_for(f"{ORIGIN}/tiep")):
         other = Ed25519PrivateKey.from_private_bytes(key.signer.seed)
         assert key.sign(message) == other.sign(message)
 
@@ -87,7 +87,7 @@ def test_the_environment_goes_before_the_file(tmp_path):
     key = AppKey.new(f"{ORIGIN}/app")
     ring = Keyring(tmp_path, {APP: key.text() + "\n"})
     assert ring.app().vkey == key.vkey
-    assert {k.text() for k in ring.known_apps()} == {key.vkey, Keyring(tmp_path).app().vkey}
+    assert {k.text() for k in ring.known_app_keys()} == {key.vkey, Keyring(tmp_path).app().vkey}
 
 
 def test_a_key_of_another_ledger_another_kind_or_no_key_is_refused_without_its_secret(tmp_path):
@@ -114,7 +114,7 @@ def test_a_machine_that_only_verifies_needs_the_public_keys_alone(tmp_path):
     Keyring(tmp_path / "a", origin=ORIGIN).make()
     Keyring(tmp_path / "b").folder.mkdir()
     (tmp_path / "b" / "app.vkey").write_bytes((tmp_path / "a" / "app.vkey").read_bytes())
-    (key,) = Keyring(tmp_path / "b").known_apps()
+    (key,) = Keyring(tmp_path / "b").known_app_keys()
     assert key.text() == Keyring(tmp_path / "a").app().vkey
 
 
@@ -158,7 +158,7 @@ def test_a_key_that_belongs_to_another_account_is_told_with_the_command_that_men
     ring, file = Keyring(copied_by_root), copied_by_root / "app.key"
     copied_by_root.chmod(0o755 if closed == "file" else 0o700)
     place = file if closed == "file" else copied_by_root
-    ways = [ring.app, ring.waiting, ring.missing] if closed == "folder" else [ring.app]
+    ways = [ring.app, ring.prepared_keys, ring.missing_roles] if closed == "folder" else [ring.app]
     with as_the_service() as account:
         for way in ways:
             with pytest.raises(KeyUnusable) as denied:

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from ledger.proofs.merkle.reading import MalformedText
+from ledger.proofs.merkle.strict_parsing import MalformedText
 from ledger.proofs.signing import promises as module
 from ledger.proofs.signing.promises import (
     RECORD_BYTES,
@@ -31,7 +31,7 @@ def file(tmp_path):
 @pytest.fixture
 def journal(file):
     kept = Promises(file)
-    kept.ready()
+    kept.ensure_writable()
     yield kept
     kept.close()
 
@@ -96,7 +96,7 @@ def test_a_torn_last_record_is_cut_at_the_next_start_and_said(file, journal, cut
     assert list(PromiseReader(file).promises_after(0)) == [(1, leaf(1))]
     said = []
     again = Promises(file, said.append)
-    again.ready()
+    again.ensure_writable()
     again.promise([(2, leaf(2))])
     again.close()
     assert said == [f"{file}: đã cắt {RECORD_BYTES - cut} byte của bản ghi dở dang ở cuối"]
@@ -110,7 +110,7 @@ def test_zeros_that_a_power_cut_left_at_the_end_are_cut_too(file, journal):
         opened.write(bytes(3 * RECORD_BYTES + 5))
     said = []
     again = Promises(file, said.append)
-    again.ready()
+    again.ensure_writable()
     again.close()
     assert said
     assert file.stat().st_size == RECORD_BYTES
@@ -127,7 +127,7 @@ def test_an_edited_file_is_neither_read_over_nor_cut(file, journal):
         list(PromiseReader(file).promises_after(0))
     file.write_bytes(bytes(len(data)))
     with pytest.raises(PromisesBroken, match="đã bị sửa"):
-        Promises(file).ready()
+        Promises(file).ensure_writable()
     assert file.stat().st_size == len(data)
 
 
@@ -148,13 +148,13 @@ def test_a_full_disk_leaves_whole_records_stops_what_comes_next_and_is_made_good
     monkeypatch.setattr(module.os, "write", lambda handle, data: write(handle, data[:20]))
     journal.promise([(2, leaf(2))])  # recorded already, so nothing is raised
     assert file.stat().st_size == RECORD_BYTES
-    for stopped in (journal.ready, lambda: journal.wait(2)):
+    for stopped in (journal.ensure_writable, lambda: journal.wait(2)):
         with pytest.raises(PromisesBroken) as broken:
             stopped()
         for word in (str(file), "an toàn", "dừng lại", "giải phóng chỗ"):
             assert word in str(broken.value)
     monkeypatch.setattr(module.os, "write", write)
-    journal.ready()
+    journal.ensure_writable()
     assert journal.wait(2)
     assert list(PromiseReader(file).promises_after(0)) == [(1, leaf(1)), (2, leaf(2))]
 
@@ -172,9 +172,9 @@ def test_a_disk_that_fails_to_sync_is_told_and_all_is_written_again(file, journa
     with pytest.raises(PromisesBroken, match="đĩa hỏng"):
         journal.wait(1)
     with pytest.raises(PromisesBroken):
-        journal.ready()
+        journal.ensure_writable()
     monkeypatch.setattr(module.os, "fdatasync", fdatasync)
-    journal.ready()
+    journal.ensure_writable()
     assert journal.wait(1)
     assert list(PromiseReader(file).promises_after(0)) == [(1, leaf(1))]
 
@@ -182,13 +182,13 @@ def test_a_disk_that_fails_to_sync_is_told_and_all_is_written_again(file, journa
 def test_a_place_that_cannot_be_written_stops_before_anything_is_recorded(tmp_path):
     (tmp_path / "file").write_text("")
     with pytest.raises(PromisesBroken):
-        Promises(tmp_path / "file" / "promises").ready()
+        Promises(tmp_path / "file" / "promises").ensure_writable()
 
 
 def test_two_processes_write_one_file_without_tearing_it(file):
     program = (
         "import sys; from pathlib import Path; from ledger.proofs.signing.promises import Promises\n"
-        "p = Promises(Path(sys.argv[1])); p.ready()\n"
+        "p = Promises(Path(sys.argv[1])); p.ensure_writable()\n"
         "for n in range(200): p.promise([(int(sys.argv[2]) + n, bytes(31) + b'x')])\n"
         "p.close()"
     )
@@ -205,7 +205,7 @@ def test_what_was_promised_before_a_kill_is_there(file):
     program = (
         "import os, signal, sys; from pathlib import Path\n"
         "from ledger.proofs.signing.promises import Promises\n"
-        "p = Promises(Path(sys.argv[1])); p.ready(); p.promise([(1, bytes(31) + b'x')])\n"
+        "p = Promises(Path(sys.argv[1])); p.ensure_writable(); p.promise([(1, bytes(31) + b'x')])\n"
         "os.kill(os.getpid(), signal.SIGKILL)"
     )
     assert subprocess.run([sys.executable, "-c", program, str(file)], check=False).returncode == -9

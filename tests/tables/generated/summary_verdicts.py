@@ -9,7 +9,7 @@ from ledger.importing.summary_check.findings import REMARKS
 from ledger.tables.answers import Answers
 from ledger.tables.faults import FaultyFiles
 from ledger.tables.files.opening import open_sheets
-from ledger.tables.files.sheets import letters
+from ledger.tables.files.sheets import column_letters
 from tests.tables.generated.summaries import Summary, drafted
 
 SUMMARIES = [range(first, 500, 21) for first in range(21)]
@@ -62,14 +62,16 @@ def _capped(summary):
 
 def _failure(summary, checked):
     """Return what is wrong: a unit misread, another cell told, or a planted fault not told."""
-    read = [(row.unit, checked.printed.get(row)) for row in checked.summary.rows]
+    read = [(row.unit, checked.printed_totals.get(row)) for row in checked.summary.rows]
     meant = [(unit.cells["unit"], summary.total(unit)) for unit in summary.units]
     if read != meant:
         return f"read {[r for r in read if r not in meant][:2]}, not {[m for m in meant if m not in read][:2]}"
     cells = _cells(summary)
-    told = {(f.at.sheet, f.at.cell, f.kind): f for f in checked.findings if f.kind not in REMARKS}
+    told = {
+        (f.fault.sheet, f.fault.cell, f.kind): f for f in checked.findings if f.kind not in REMARKS
+    }
     expected = {cells.get(one) for one in (*summary.planted, *summary.following)}
-    stray = [str(finding.at) for at, finding in told.items() if at[:2] not in expected]
+    stray = [str(finding.fault) for at, finding in told.items() if at[:2] not in expected]
     if stray:
         return f"told wrongly: {stray[:2]}"
     for planted in summary.planted:
@@ -93,5 +95,5 @@ def _cells(summary):
             if name in (unicodedata.normalize("NFC", str(c)) for c in one[1].cells)
         )
         for at, key in enumerate(summary.keys, left):
-            cells[unit, key] = sheet, f"{letters(at)}{row.number}"
+            cells[unit, key] = sheet, f"{column_letters(at)}{row.number}"
     return cells

@@ -8,12 +8,12 @@ from unicodedata import normalize
 
 from ledger.aggregates.criteria import Criterion
 from ledger.aggregates.scorecard import CardStage, Scorecard
-from ledger.desk.forms.form_fields import Filled
-from ledger.desk.forms.known_place import CriteriaGroup, KnownPlace
+from ledger.desk.forms.form_context import CriteriaGroup, FormContext
+from ledger.desk.forms.form_fields import FormInput
 from ledger.importing import documents as filling
 from ledger.importing.documents.scores import cards, verifications
 from ledger.importing.enrolment.unit_list import read_unit_list
-from ledger.importing.season_files.issued_criteria import COLUMNS, criteria_rows, read_criteria
+from ledger.importing.season_files.printed_criteria import COLUMNS, criteria_rows, read_criteria
 from ledger.kernel.actors import Role
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.regulation import regulation
@@ -21,13 +21,13 @@ from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.tables import Answers, open_sheets
 from ledger.tables.answers import Preview
 from ledger.tables.faults import FileFault, questions_of
-from ledger.tables.files.sheets import letters
-from ledger.tables.left_out import row_words
+from ledger.tables.files.sheets import column_letters
 from ledger.tables.overruling import apply_rulings
-from ledger.tables.scores.arithmetic import AS_WRITTEN
-from ledger.tables.scores.printed_sums import figure
-from ledger.tables.scores.unit_columns import OWN, REPEATED, REVIEWED
+from ledger.tables.scores.arithmetic import KEEP_AS_WRITTEN
+from ledger.tables.scores.printed_sums import parse_figure
+from ledger.tables.scores.unit_columns import OWN_LAYER, REPEATED_LAYER, REVIEW_LAYER
 from ledger.tables.table import ask_for_missing, cell_at, read_sheets
+from ledger.tables.unread_content import row_text
 from ledger.text.names import spelling
 from ledger.text.unreadable import UnreadableFile
 from tests.tables.generated.drafts import (
@@ -106,7 +106,7 @@ def _judged(draft):
     if draft.fault == UNKNOWN and faults:
         questions = questions_of(faults)
         if chosen := tuple(
-            (q.key, letters(at)) for q in questions if letters(at) in dict(q.choices)
+            (q.key, column_letters(at)) for q in questions if column_letters(at) in dict(q.choices)
         ):
             figures, faults = _read(
                 draft, answers._replace(preview=Preview(), chosen=waived + chosen)
@@ -136,15 +136,17 @@ def _judged(draft):
 
 
 def _pointed(draft, at, faults, preview):
-    asked = [fault for fault in faults if fault.asked and AS_WRITTEN in dict(fault.asked.choices)]
+    asked = [
+        fault for fault in faults if fault.asked and KEEP_AS_WRITTEN in dict(fault.asked.choices)
+    ]
     for fault in asked:
         row = next(
             r for r in preview.sheets[fault.file, fault.sheet].rows if r.number == fault.line
         )
         if (
-            fault.cell == f"{letters(at)}{row.number}"
-            and figure(cell_at(row, at)) == draft.planted.value
-            and spelling(draft.planted.label) in spelling(row_words(row))
+            fault.cell == f"{column_letters(at)}{row.number}"
+            and parse_figure(cell_at(row, at)) == draft.planted.value
+            and spelling(draft.planted.label) in spelling(row_text(row))
         ):
             return "at the planted cell"
     if any(len(fault.asked.choices) > 1 for fault in asked):
@@ -177,14 +179,14 @@ def _read(draft, answers):
 
 def _list(draft, sheets, answers):
     act, rows, fields = _FORMS[draft.kind]
-    kind, years = filling.KINDS[act], () if draft.kind == "earlier years" else (YEAR,)
+    kind, years = filling.FILE_KINDS[act], () if draft.kind == "earlier years" else (YEAR,)
     ask_for_missing(table := read_sheets(sheets, kind.columns, answers, {}, years))
     if table.missing or not table.parts:
         return {}, table.faults or [FileFault(draft.file, 0, "", "no table was found")]
     blank = [(f"{rows}.{n}.unit", unit) for n, unit in enumerate(draft.units)]
-    form = Filled(kind.fill(table, season_of(draft.units, ()), blank).typed)
+    form = FormInput(kind.fill(table, season_of(draft.units, ()), blank).typed)
     facts = {}
-    for n in form.rows(rows):
+    for n in form.row_numbers(rows):
         values = [form.typed.get(f"{rows}.{n}.{field}", [""]) for field in fields.split()]
         for fact in product(*values):
             if any(fact[1:]):
@@ -226,7 +228,7 @@ def season_of(units, items):
         rules=SimpleNamespace(titles=("TITLE",), windows=None, name_of=regulation().name_of),
         new_code=lambda _, nth: f"VB{nth}",
         free_batch=lambda month: month,
-        result_list=lambda: SimpleNamespace(take=lambda *_: True),
+        result_list=lambda: SimpleNamespace(add_row=lambda *_: True),
         criteria_of=lambda _: criteria,
         criteria_version=lambda _: 1,
         summing_of=lambda _: None,
@@ -236,7 +238,11 @@ def season_of(units, items):
 
 def _scores(draft, table):
     season = season_of(draft.units, draft.items)
-    layers = {"review": REVIEWED, "points": REPEATED} if draft.is_review else {"points": OWN}
+    layers = (
+        {"review": REVIEW_LAYER, "points": REPEATED_LAYER}
+        if draft.is_review
+        else {"points": OWN_LAYER}
+    )
     return {
         (name, unit, code): line.figure
         for name, layer in layers.items()
@@ -253,19 +259,19 @@ def _verification(draft, table):
         rules=regulation(),
         role=Role.COUNCIL,
         ledger=None,
-        entered={},
-        takes=lambda _: True,
+        enterable_bodies={},
+        is_stage_allowed=lambda _: True,
         reprimands_of=lambda _: [],
         card_of=lambda unit: Scorecard.folded(Scorecard.stream_id(season.season, unit), ()).but(
             stage=CardStage.AGREED, leaves=season.leaves_of(unit), counting=draft.agreed[unit]
         ),
     )
     season.groups_of = lambda unit: {TOTAL_LINE: CriteriaGroup("", (*season.leaves_of(unit),))}
-    season.card_with_groups = lambda unit: KnownPlace.card_with_groups(season, unit)
+    season.card_with_groups = lambda unit: FormContext.card_with_groups(season, unit)
     form = verifications.fill(table, season, [])
-    filled = Filled(form.typed)
+    filled = FormInput(form.typed)
     figures = {(unit, None): True for unit in filled.typed.get("units", ())}
-    for n in filled.rows("lines"):
+    for n in filled.row_numbers("lines"):
         unit, code, to = (filled.value(f"lines.{n}.{of}") for of in ("unit", "criterion", "points"))
         figures |= {(unit, code): Decimal(to.replace(",", "."))} if unit else {}
     return figures, [*table.faults, *(FileFault(draft.file, 0, "", says) for says in form.doubts)]

@@ -1,4 +1,10 @@
-"""Find in a cluster's minutes the units that do not agree (không nhất trí), and ask about each."""
+"""Find in a meeting's minutes the units that dissent from their scores (không nhất trí).
+
+Phrases of dissent are searched in the text without accents. The uploader is then asked, in the
+import's preview (`form`), which criteria each such unit disputes. `choices` gives the ledger's
+units and scorecards. "Leaves" are the criteria that are not groups, and a "rest" is the part of a
+group's points that is not split by criterion.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -11,11 +17,11 @@ from ledger.importing.documents.scores.totals import criteria_named
 from ledger.kernel import patterns as re
 from ledger.kernel.values import viet
 from ledger.rulebook.leaf import Leaf
-from ledger.rulebook.total_line import TOTAL_LINE, before_name
+from ledger.rulebook.total_line import TOTAL_LINE, code_prefix
 from ledger.rulebook.unitemised import rest_of
-from ledger.tables.candidates import NO, choose, question_key
+from ledger.tables.choice_questions import NO, choose, question_key
 from ledger.tables.faults import FileFault
-from ledger.tables.headings import plain
+from ledger.tables.headings import normalised_text
 from ledger.tables.paper_head import prose_of
 from ledger.tables.table import TableReading
 from ledger.text.names import units_mentioned
@@ -28,19 +34,21 @@ _DISSENT = re.compile(
 _OBJECTS = re.compile(r"\b(?:(?:khong|chua) (?:nhat tri|dong y|thong nhat)|bao luu)\b")
 _DEDUCTED = re.compile(r"(?i)\bbị trừ (\d{1,4}(?:[.,]\d\d?)?) điểm(?! thưởng)")
 _NOBODY = re.compile(r"\bkhong (?:co|con|ai|don vi nao)\b")
-_OTHER = "viec khac"
+_OTHER_MATTER = "viec khac"
 """The answer for a matter other than the unit's own points. No criterion's code has a space."""
 
 
-def dissenting(paragraph: str) -> list[str]:
+def dissenting_sentences(paragraph: str) -> list[str]:
     """Return the sentences with words of dissent or reservation, also within brackets.
 
-    >>> dissenting("Khối nhất trí. Tổ 2 (chưa đồng ý) xin nêu sau.")
+    >>> dissenting_sentences("Khối nhất trí. Tổ 2 (chưa đồng ý) xin nêu sau.")
     ['Tổ 2 (chưa đồng ý) xin nêu sau.']
     """
     sentences = re.split(r"(?<=[.!?])\s+", paragraph)
     return [
-        sentence for sentence in sentences if _DISSENT.search(plain(sentence.replace("(", " ")))
+        sentence
+        for sentence in sentences
+        if _DISSENT.search(normalised_text(sentence.replace("(", " ")))
     ]
 
 
@@ -50,33 +58,33 @@ class Dissent:
     def __init__(self, table: TableReading, choices: Choices, form: FilledForm) -> None:
         """Put the prose into the preview, and point out a dissent that names no unit."""
         self._table, self._choices, self._form = table, choices, form
-        self._said = defaultdict[str, list[str]](list)
+        self._passages_by_unit = defaultdict[str, list[str]](list)
         preview, names = table.answers.preview, choices.names_of_units
         sheets = preview.sheets.values() if preview else table.sheets.sheets  # with their foot
         form.prose = [text for sheet in sheets if not sheet.hidden for text in prose_of(sheet)]
-        for paragraph, says in (
-            (text, sentence) for text in form.prose for sentence in dissenting(text)
-        ):
-            words_by_unit = dict.fromkeys(units_mentioned(says, names), says)
-            if not words_by_unit and _NOBODY.search(plain(says)):
-                continue
-            words_by_unit = words_by_unit or dict.fromkeys(
-                units_mentioned(paragraph, names), paragraph
-            )
-            for unit, words in words_by_unit.items():
-                self._said[unit].append(words)
-            if not words_by_unit:
-                form.doubts.append(f"không rõ đơn vị nào có ý kiến, nên sổ không ghi: «{says}»")
+        for paragraph in form.prose:
+            for says in dissenting_sentences(paragraph):
+                if units := units_mentioned(says, names):
+                    passage = says
+                elif _NOBODY.search(normalised_text(says)):
+                    continue
+                else:
+                    units = units_mentioned(paragraph, names)
+                    passage = paragraph
+                for unit in units:
+                    self._passages_by_unit[unit].append(passage)
+                if not units:
+                    form.doubts.append(f"không rõ đơn vị nào có ý kiến, nên sổ không ghi: «{says}»")
 
-    def words_of(self, unit: str, notes: Iterable[str]) -> str:
+    def objection_text(self, unit: str, notes: Iterable[str]) -> str:
         """Return the text of a unit's objection, from the prose and from the unit's `notes`."""
-        from_notes = (says for note in notes for says in dissenting(note))
-        passages = [*dict.fromkeys((*self._said[unit], *from_notes))]
+        from_notes = (says for note in notes for says in dissenting_sentences(note))
+        passages = [*dict.fromkeys((*self._passages_by_unit[unit], *from_notes))]
         # Drop each passage that is contained in a longer one.
         longest = (text for text in passages if sum(text in other for other in passages) == 1)
         return " ".join(text.lstrip("-+•– ") for text in longest)
 
-    def criteria(
+    def ask_disputed_criteria(
         self,
         unit: str,
         says: str,
@@ -88,7 +96,8 @@ class Dissent:
         Criteria on which it lost points are offered first. If the text `says` clearly objects
         to exactly one of those, that one is the default answer.
         """
-        name, card = self._choices.names_of_units[unit], self._choices.card_with_groups(unit)
+        name = self._choices.names_of_units[unit]
+        card = self._choices.card_with_groups(unit)
         unit_leaves = self._choices.leaves_of(unit)
         names = {code: unit_leaves.get(code, leaf).name for code, leaf in leaves.items()}
         names |= {code: self._choices.groups_of(unit)[code].name for code in card.groups}
@@ -99,30 +108,29 @@ class Dissent:
             **{group: card.figure(group, Layer.COUNCIL) for group in stated_groups},
             **figures,
         }
-        losses = {
-            code: (own_points, figure)
-            for code, figure in figures.items()
-            if figure is not None
-            and (own_points := self_scores.get(code)) is not None
-            and figure < own_points
-        }
+        losses = {}
+        for code, figure in figures.items():
+            own_points = self_scores.get(code)
+            if figure is not None and own_points is not None and figure < own_points:
+                losses[code] = own_points, figure
         if losses.keys() - {TOTAL_LINE} and not council_points.get(rest_of(TOTAL_LINE)):
             losses.pop(TOTAL_LINE, None)  # its criteria and groups explain the whole loss
         cuts = {
             code: f": tự chấm {viet(own_points)}, còn {viet(left)}"
             for code, (own_points, left) in losses.items()
         }
-        cut_names = ", ".join(before_name(code, "") or names[code] for code in cuts)
+        cut_names = ", ".join(code_prefix(code, "") or names[code] for code in cuts)
         options = {" ".join(cuts): f"Mọi tiêu chí bị trừ: {cut_names}"} if len(cuts) > 1 else {}
         for code in (*cuts, *leaves):
-            label = before_name(code, ". ") + names[code]
+            label = code_prefix(code, ". ") + names[code]
             options[code] = label.rstrip(". ") + cuts.get(code, "")
-        options |= {_OTHER: "Việc khác: ghi riêng sau", NO: "Đơn vị này không có ý kiến khác"}
+        options |= {
+            _OTHER_MATTER: "Việc khác: ghi riêng sau",
+            NO: "Đơn vị này không có ý kiến khác",
+        }
         fault = FileFault(self._table.file, 0, "", f"văn bản ghi «{says}»")
-        question, named_codes = (
-            f"{name} chưa nhất trí với điểm nào?",
-            criteria_named(says) & names.keys(),
-        )
+        question = f"{name} chưa nhất trí với điểm nào?"
+        named_codes = criteria_named(says) & names.keys()
         if not named_codes and (deduction := _DEDUCTED.search(says)):
             amount = Decimal(deduction[1].replace(",", "."))
             penalties = (c for c in losses if c in leaves and leaves[c].type == "penalty")
@@ -132,7 +140,7 @@ class Dissent:
         is_plain = (
             len(named_codes) == 1
             and named_codes <= cuts.keys()
-            and bool(_OBJECTS.search(plain(says)))
+            and bool(_OBJECTS.search(normalised_text(says)))
         )
         is_plain = is_plain and units_mentioned(says, self._choices.names_of_units) <= {unit}
         answer: str | None
@@ -143,7 +151,7 @@ class Dissent:
             )
         else:
             answer = choose(self._table, fault, question, options)
-        if answer == _OTHER:
+        if answer == _OTHER_MATTER:
             self._form.doubts.append(f"chưa ghi ý kiến của {name}: «{says}»")
             self._form.links["Nêu ý kiến khác nhau"] = "dispute.raise"
-        return [] if answer is None or answer in {_OTHER, NO} else answer.split()
+        return [] if answer is None or answer in {_OTHER_MATTER, NO} else answer.split()

@@ -9,13 +9,16 @@ from ledger.text.names import units_mentioned
 _NUMBER = r"\d{1,3}(?:\.\d{3})+(?:,\d\d?)?|\d{1,5}(?:[.,]\d\d?)?"
 _POINTS = re.compile(rf"(?i)(?<![\w.,/])({_NUMBER})(?: ?/ ?[\d.]{{1,6}})? ?điểm\b")
 _FORMER = re.compile(rf"(?i)\btừ (?:{_NUMBER})(?: ?điểm)?")
+"""The old value in «từ 92 điểm lên 93 điểm» (from 92 to 93 points)."""
 _ITEM = re.compile(r"(?:[-+*•–]|(?:\d{1,3}|[a-zđ])[.)]) ?")
 _SENTENCE_END = re.compile(r"(?<!TP)(?<!Tp)\.\s+")
 _TOTAL = re.compile(r"(?i)\btổng (?:số )?điểm\b")
+# Words which show that a number is a part, a difference or a limit rather than a total.
 _NO_TOTAL = re.compile(
     r"(?i)\b(?:tiêu chí|mục|điểm thưởng|thưởng \d|trừ|(?<!tổng )cộng|tăng|giảm|thêm|hơn|kém"
     r"|tối đa|trở lên)\b"
 )
+# Words of self-scores, proposals, last year, conditions and objections.
 _NOT_DECIDED = re.compile(
     r"(?i)\b(?:tự (?:chấm|đánh giá)|đề nghị|đề xuất|năm (?:trước|ngoái)|nếu"
     r"|(?:không|chưa) (?:nhất trí|đồng ý|thống nhất|chấp nhận))\b"
@@ -44,7 +47,8 @@ def totals_in_prose(
         figures: list[tuple[str, Decimal, str]] = []
         start = 0
         for points in _POINTS.finditer(text):
-            clause, start = text[start : points.start()].rpartition(";")[2], points.end()
+            clause = text[start : points.start()].rpartition(";")[2]
+            start = points.end()
             if len(named_units := units_mentioned(clause, units)) == 1:
                 figures.append((named_units.pop(), _figure(points[1]), clause))
         is_list = len(figures) > 1 and not _NO_TOTAL.search(text)
@@ -65,7 +69,8 @@ def _statements(paragraphs: Iterable[str]) -> Iterator[str]:
     listing = list[str]()
     for paragraph in paragraphs:
         sentences = [*sentences_of([paragraph])]
-        if listing and _POINTS.search(paragraph) and not (sentences[1:] or ";" in paragraph[:-1]):
+        is_single_item = len(sentences) <= 1 and ";" not in paragraph[:-1]
+        if listing and is_single_item and _POINTS.search(paragraph):
             listing += sentences
             continue
         yield "; ".join(listing)

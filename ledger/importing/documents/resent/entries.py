@@ -1,7 +1,8 @@
 """Find what was recorded from a re-uploaded document, and build the requests that correct it.
 
 An entry (lần ghi) is the events of one command; a paper is the source document that they cite.
-An entry's heading (document, date and author) is compared like one more row.
+An entry's heading (document, date and author) is compared like one more row. The `plan` holds what
+the file states, how its rows differ from the recorded ones, and the user's reason to correct them.
 
 A correction rebuilds the original request from the events and patches it. A request built
 from the file alone would lose the answers that the user gave the first time.
@@ -15,15 +16,19 @@ from typing import Any
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.in_place import entry_at
-from ledger.acts.correcting.requests import Known, leading, request_of
-from ledger.acts.standing_in import OWN_PAPERS
-from ledger.aggregates.paper import is_one_paper, number_of, same_paper
-from ledger.desk.forms.filled import typed_fields
-from ledger.importing.documents.plan import HEAD, PAPER, FilePlan, Key, PlannedAct
+from ledger.acts.correcting.requests import RequestValues, lead_event, request_of
+from ledger.acts.proxy_entry import DOCUMENT_FIELDS
+from ledger.aggregates.document_register import (
+    is_same_document,
+    is_same_document_ignoring_day,
+    normalised_number,
+)
+from ledger.desk.forms.request_body import typed_fields
+from ledger.importing.documents.plan import HEADING_KEY, PAPER, FilePlan, Key, PlannedAct
 from ledger.importing.matching import DAY_LABEL, Values, day_of, same_issuer
 from ledger.kernel.events import AnyRecorded, voided
 from ledger.kernel.values import DocumentRef
-from ledger.questions.inspecting.corrected import first_acts
+from ledger.questions.inspecting.corrections import original_entry_key
 from ledger.questions.organising.directory import names_now
 
 VOID = "event.declare-error"
@@ -35,17 +40,17 @@ class PaperEntry:
     """What one command has recorded: its valid events, in their order, and its voided ones."""
 
     events: list[AnyRecorded] = field(default_factory=list)
-    void: list[AnyRecorded] = field(default_factory=list)
+    voided_events: list[AnyRecorded] = field(default_factory=list)
 
     @property
-    def head(self) -> Key:
+    def heading_key(self) -> Key:
         """Return the key of its heading's row."""
-        return HEAD, str(self.events[0].position)
+        return HEADING_KEY, str(self.events[0].position)
 
     @property
-    def lead(self) -> AnyRecorded:
+    def lead_event(self) -> AnyRecorded:
         """Return an event that has its author, day and paper."""
-        return leading([r for r in self.events if paper_of(r)] or self.events)
+        return lead_event([r for r in self.events if paper_of(r)] or self.events)
 
 
 def entries_in(
@@ -57,13 +62,12 @@ def entries_in(
     for history in histories:
         events += history
         void |= voided(history)
-    act_of = first_acts(events)
+    act_of = original_entry_key(events)
     entries: dict[object, PaperEntry] = {}
-    for event in sorted(
-        (event for event in events if isinstance(event.facts, kinds)), key=attrgetter("order")
-    ):
+    matching_events = (event for event in events if isinstance(event.facts, kinds))
+    for event in sorted(matching_events, key=attrgetter("order")):
         entry = entries.setdefault(act_of(event), PaperEntry())
-        (entry.void if event.position in void else entry.events).append(event)
+        (entry.voided_events if event.position in void else entry.events).append(event)
     return [*entries.values()]
 
 
@@ -79,7 +83,7 @@ def paper_of(recorded: AnyRecorded) -> DocumentRef | None:
     return next((paper for paper in candidates if isinstance(paper, DocumentRef)), None)
 
 
-def of_paper(
+def entries_of_document(
     plan: FilePlan,
     entries: Sequence[PaperEntry],
     *,
@@ -93,33 +97,37 @@ def of_paper(
     """
 
     def cite(events: Iterable[AnyRecorded], paper: DocumentRef | None) -> bool:
-        return any(is_one_paper(paper, other) for other in {*map(paper_of, events)})
+        return any(
+            is_same_document_ignoring_day(paper, other) for other in {*map(paper_of, events)}
+        )
 
     standing = [entry for entry in entries if entry.events]
-    own_entries = {entry for entry in standing if cite([entry.lead], plan.paper)}
-    former = {paper_of(r) for entry in own_entries for r in entry.void}
+    own_entries = {entry for entry in standing if cite([entry.lead_event], plan.paper)}
+    former = {paper_of(r) for entry in own_entries for r in entry.voided_events}
     own_entries |= {
-        entry for entry in entries if cite(entry.void, plan.paper) and shares_a_row(entry.void)
+        entry
+        for entry in entries
+        if cite(entry.voided_events, plan.paper) and shares_a_row(entry.voided_events)
     }
     # A corrected number reaches the entries one at a time, so some may still cite the old one.
     own_entries |= {
         entry
         for entry in standing
-        if any(cite([entry.lead], p) for p in former) and shares_a_row(entry.events)
+        if any(cite([entry.lead_event], p) for p in former) and shares_a_row(entry.events)
     }
     if any(entry.events for entry in own_entries):
         return [entry for entry in entries if entry in own_entries]
-    number = plan.paper and number_of(plan.paper)
+    file_number = plan.paper and normalised_number(plan.paper)
     probable_entries = []
     for entry in standing:
-        paper = paper_of(entry.lead)
-        has_number = paper and number == number_of(paper) != ""
-        if is_probable(entry) or (has_number and shares_a_row(entry.events)):
+        paper = paper_of(entry.lead_event)
+        has_same_number = paper and file_number and normalised_number(paper) == file_number
+        if is_probable(entry) or (has_same_number and shares_a_row(entry.events)):
             probable_entries.append(entry)
     return probable_entries
 
 
-def headings(
+def heading_rows(
     plan: FilePlan,
     entries: Sequence[PaperEntry],
     file_values: Mapping[str, object] = {},
@@ -134,33 +142,35 @@ def headings(
     def row(paper: DocumentRef | None, day: date | None, author: str | None) -> dict[str, object]:
         return {PAPER: paper, DAY_LABEL: day, _AUTHOR: names.get(author or "", author) or None}
 
-    def of(event: AnyRecorded, events: Sequence[AnyRecorded]) -> Values:
-        return row(paper_of(event), event.on if event.dated else None, event.on_behalf_of) | {
-            **ledger_values(events)
-        }
+    def ledger_row(event: AnyRecorded, events: Sequence[AnyRecorded]) -> Values:
+        day = event.on if event.dated else None
+        return {**row(paper_of(event), day, event.on_behalf_of), **ledger_values(events)}
 
     def former(entry: PaperEntry) -> Iterator[Values]:
-        for act in {r.act for r in entry.void}:  # what a correction kept is in both versions
-            events = [*(r for r in entry.void if r.act == act), *entry.events]
-            yield of(PaperEntry(events).lead, events)
+        # One version per voided command. The events that a correction kept belong to each version.
+        for act in {r.act for r in entry.voided_events}:
+            events = [*(r for r in entry.voided_events if r.act == act), *entry.events]
+            yield ledger_row(PaperEntry(events).lead_event, events)
 
-    file_row = row(plan.paper, plan.day, plan.stated.get("on_behalf_of", "").partition(":")[0])
+    file_row = row(
+        plan.paper, plan.day, plan.stated_fields.get("on_behalf_of", "").partition(":")[0]
+    )
     standing = [entry for entry in entries if entry.events]
     return (
-        {entry.head: {**file_row, **file_values} for entry in standing},
-        {entry.head: of(entry.lead, entry.events) for entry in standing},
-        [(entry.head, version) for entry in standing for version in former(entry)],
+        {entry.heading_key: {**file_row, **file_values} for entry in standing},
+        {entry.heading_key: ledger_row(entry.lead_event, entry.events) for entry in standing},
+        [(entry.heading_key, version) for entry in standing for version in former(entry)],
     )
 
 
-def correction(
+def plan_correction(
     plan: FilePlan,
     entry: PaperEntry,
     act: str,
-    patch: Callable[[Known], object],
+    patch: Callable[[RequestValues], object],
     *,
     whole: bool = True,
-    find_papers: Callable[[Known], Mapping[str, DocumentRef]] | None = None,
+    find_papers: Callable[[RequestValues], Mapping[str, DocumentRef]] | None = None,
 ) -> PlannedAct:
     """Return the command that replaces an entry: its original request, edited by `patch`.
 
@@ -171,17 +181,10 @@ def correction(
     action, position = ACTIONS[act], entry.events[0].position
     events = entry_at(plan.ledger, position, whole=whole)
     request = request_of(plan.ledger, action, events)
-    lead = leading(events)
     fields = action.body
-    paper_field = next((name for name in OWN_PAPERS if name in fields.model_fields), "")
-    is_own = isinstance(request.get(paper_field), DocumentRef) and lead.source in {
-        None,
-        request[paper_field],
-    }
-    request |= {"on_behalf_of": lead.on_behalf_of, "source": None if is_own else lead.source}
-    request["represented"] = lead.represented if lead.source else None
+    _restore_proxy_fields(request, lead_event(events), fields.model_fields)
     patch(request)
-    corrects = {"position": str(position), "whole": "1" * whole, "reason": plan.reason}
+    corrects = {"position": str(position), "whole": "1" if whole else "", "reason": plan.reason}
     form_values = [*typed_fields(fields, request), ("corrects.keep_files", "1")]
     form_values += ((f"corrects.{name}", value) for name, value in corrects.items())
     place = {name: str(request[name]) for name in action.parameters}
@@ -193,6 +196,18 @@ def correction(
     return PlannedAct(act, place, form_values, [*papers], is_signed)
 
 
+def _restore_proxy_fields(
+    request: RequestValues, lead: AnyRecorded, field_names: Collection[str]
+) -> None:
+    """Copy from an event for whom it was entered, and from which paper (`source`)."""
+    paper_field = next((name for name in DOCUMENT_FIELDS if name in field_names), "")
+    own_paper = request.get(paper_field)
+    cites_its_source = isinstance(own_paper, DocumentRef) and lead.source in {None, own_paper}
+    request["on_behalf_of"] = lead.on_behalf_of
+    request["source"] = None if cites_its_source else lead.source
+    request["represented"] = lead.represented if lead.source else None
+
+
 def with_annexes(
     plan: FilePlan,
     sharing: Sequence[PaperEntry],
@@ -200,18 +215,19 @@ def with_annexes(
 ) -> Sequence[PaperEntry]:
     """Return the entries that may lose rows: `sharing`, or all once a reason to correct is given.
 
-    `sharing` are the entries that share a row with the file. Any other entry may be an annex or
-    the surplus of an earlier version, so its rows are stored in `plan.apart`.
+    `sharing` are the entries that share a row with the file; without any, none may lose rows.
+    When all are returned, the others' rows are stored in `plan.possible_annex_rows`, because such
+    an entry may be an annex rather than the surplus of an earlier version.
     """
     if not (plan.reason and sharing):
         return sharing
-    plan.apart = {
+    plan.possible_annex_rows = {
         key for entry, keys in rows_by_entry.items() if entry not in sharing for key in keys
     }
     return [*rows_by_entry]
 
 
-def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
+def voiding_commands(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
     """Return the commands that void all of an entry's events, for when none of its rows remains."""
     return [
         PlannedAct(VOID, {"position": str(event.position)}, [("reason", plan.reason)])
@@ -219,24 +235,24 @@ def taking_back(plan: FilePlan, entry: PaperEntry) -> list[PlannedAct]:
     ]
 
 
-def _own_paper(request: Known) -> dict[str, DocumentRef]:
+def _own_paper(request: RequestValues) -> dict[str, DocumentRef]:
     """Return a request's own paper by its field; nothing if it cites none."""
-    papers = {name: request.get(name) for name in ("listing", "source", *OWN_PAPERS)}
+    papers = {name: request.get(name) for name in ("listing", "source", *DOCUMENT_FIELDS)}
     papers["documents.0"] = next(iter(request.get("documents", ())), None)
     return next(({name: p} for name, p in papers.items() if isinstance(p, DocumentRef)), {})
 
 
-def with_heading(plan: FilePlan, entry: PaperEntry, request: Known) -> None:
+def patch_heading(plan: FilePlan, entry: PaperEntry, request: RequestValues) -> None:
     """Give a request the file's paper, day and author, if its heading has changed."""
-    if entry.head not in plan.changed:
+    if entry.heading_key not in plan.changed:
         return
-    old, new = paper_of(entry.lead), plan.paper
+    old, new = paper_of(entry.lead_event), plan.paper
     if old and new:
         new = merge_document(old, new)
         request |= _with_paper(request, old, new)
     if plan.day:
         request["on"] = plan.day
-    author, _, role = plan.stated.get("on_behalf_of", "").partition(":")
+    author, _, role = plan.stated_fields.get("on_behalf_of", "").partition(":")
     if author and request["on_behalf_of"] not in {None, author}:
         request |= {"on_behalf_of": author, "represented": role or None}
 
@@ -246,9 +262,11 @@ def merge_document(old: DocumentRef, new: DocumentRef) -> DocumentRef:
     details = {name: value for name, value in new if value is not None}
     if old.issuer and same_issuer(old, new):  # no difference was shown, so none is recorded
         details["issuer"] = old.issuer
-    if number_of(old) and not number_of(new):  # a table's title is not the name of its paper
+    if normalised_number(old) and not normalised_number(new):
+        # The file gives only its table's title, which must not replace the recorded citation.
         del details["printed"]
-    elif number_of(new) != number_of(old):  # also if the new one stands only in its title
+    elif normalised_number(new) != normalised_number(old):
+        # Overwrite even with None: the new number may appear only in the printed title.
         details |= {"number": new.number, "symbol": new.symbol}
     return old.model_copy(update=details | {"date": day_of(new) or old.date})
 
@@ -256,7 +274,9 @@ def merge_document(old: DocumentRef, new: DocumentRef) -> DocumentRef:
 def _with_paper(value: Any, old: DocumentRef, new: DocumentRef) -> Any:  # noqa: ANN401 — any part of a request
     """Return a part of a request with every reference to `old` replaced by `new`."""
     if isinstance(value, DocumentRef):
-        return new.model_copy(update={"file": value.file}) if same_paper(value, old) else value
+        return (
+            new.model_copy(update={"file": value.file}) if is_same_document(value, old) else value
+        )
     if isinstance(value, Mapping):
         return {name: _with_paper(part, old, new) for name, part in value.items()}
     is_list = type(value) in {tuple, list}

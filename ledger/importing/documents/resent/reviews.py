@@ -4,6 +4,11 @@ A row is one criterion (`line`) of one unit, the unit's total, or a nomination. 
 events that one earlier command recorded. Points that a review left unchanged have no events,
 so an entry's rows are read from the scorecards as they were just after it. The roll (who was
 absent, who chaired) is compared as part of the heading. See `plan.py` for the classification.
+
+A review is the table of points that a cluster gave its units. A row's key is (unit, criterion),
+(unit,) for a whole scorecard, or (`_NOMINATED`, unit, award). `compare` finds the entries from the
+same source document (`paper`) and compares their rows with the file's. `plan_corrections` then
+rebuilds each entry's request, patches it with the file's values, and plans it as a correction.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -11,10 +16,10 @@ from functools import partial
 
 from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK
-from ledger.acts.correcting.requests import Known, acts_that_record
+from ledger.acts.correcting.requests import RequestValues, acts_that_record
 from ledger.aggregates.award import Award, AwardNominated
+from ledger.aggregates.document_register import is_same_document
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
-from ledger.aggregates.paper import same_paper
 from ledger.aggregates.scorecard import (
     CardStage,
     CriterionAdjusted,
@@ -28,34 +33,46 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreSubmitted,
 )
-from ledger.aggregates.scorecard.movements import lines_set
-from ledger.aggregates.scorecard.stages import TAKES
+from ledger.aggregates.scorecard.movements import line_movements
+from ledger.aggregates.scorecard.stages import RECOMPUTABLE_STAGES
 from ledger.desk.forms.choices import Choices
 from ledger.importing.documents.minutes.attendance import IN_PROSE, MeetingRows
-from ledger.importing.documents.plan import HEAD, NEW, FilePlan, Key
+from ledger.importing.documents.plan import HEADING_KEY, NEW, FilePlan, Key
 from ledger.importing.documents.resent.entries import (
     PaperEntry,
-    correction,
     entries_in,
-    headings,
-    of_paper,
+    entries_of_document,
+    heading_rows,
     paper_of,
-    with_heading,
+    patch_heading,
+    plan_correction,
 )
-from ledger.importing.documents.resent.review_lines import MendedTable, is_self_score, with_lines
-from ledger.importing.documents.scores.cards import ReadLine
+from ledger.importing.documents.resent.review_lines import (
+    CorrectedTable,
+    is_self_score,
+    patch_review_lines,
+)
+from ledger.importing.documents.scores.cards import FileLine
 from ledger.importing.matching import UNSTATED, Values
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.rulebook.total_line import TOTAL_LINE
 
 ACT = "cluster.adjust"
-_MOVES = (CriterionAdjusted, CriterionScored, ReprimandApplied)
-_STEPS = (*_MOVES, SelfScoreSubmitted, ReviewOpened, ReviewCompleted, ScoresAgreed, MeetingHeld)
-_POINTS, _REASON, _OWN = "", "lý do", "điểm tự chấm"
+_POINT_CHANGES = (CriterionAdjusted, CriterionScored, ReprimandApplied)
+_REVIEW_EVENTS = (
+    *_POINT_CHANGES,
+    SelfScoreSubmitted,
+    ReviewOpened,
+    ReviewCompleted,
+    ScoresAgreed,
+    MeetingHeld,
+)
+_POINTS, _REASON, _SELF_SCORE = "", "lý do", "điểm tự chấm"
 _ABSENT, _CHAIR = "vắng", "chủ trì"
+"""These and the three above name a row's values, and are also their labels for the user."""
 _NOMINATED = "suy tôn"
 """The first part of a nomination's key, before unit and award. Its space sets it off from units."""
-_AT, _ASSUMED = frozenset({"at_preparatory", "at_conference"}), "attendance_assumed"
+_ATTENDANCE_FIELDS, _ASSUMED = frozenset({"at_preparatory", "at_conference"}), "attendance_assumed"
 _UNFINISHED = frozenset({CardStage.SUBMITTED, CardStage.REVIEW})
 
 
@@ -64,9 +81,15 @@ class ResentReview:
 
     def __init__(self, plan: FilePlan, choices: Choices, meeting: MeetingRows) -> None:
         """Load the cluster's entries. `meeting` is the file's attendance and nominations."""
-        self._came = {u for u, row in meeting.items() if row.keys() & _AT and _ASSUMED not in row}
+        self._present_units = {
+            unit
+            for unit, row in meeting.items()
+            if row.keys() & _ATTENDANCE_FIELDS and _ASSUMED not in row
+        }
         self._chair = next((unit for unit, row in meeting.items() if "chaired" in row), None)
-        self._plan, self._names, season = plan, choices.names_of_units, choices.season
+        season = choices.season
+        self._plan = plan
+        self._names = choices.names_of_units
         self._card_of, self._award_name = choices.card_of, choices.rules.award_name
         self._groups_of = choices.groups_of
         self._names_nominees = any(IN_PROSE in row for row in meeting.values())
@@ -84,13 +107,15 @@ class ResentReview:
             for history in meetings
             if any(vars(r.facts).get("cluster") == cluster for r in history)
         )
-        awards = journal.histories([Award.stream_id(season, u) for u in self._names], whole=True)
+        awards = journal.histories(
+            [Award.stream_id(season, unit) for unit in self._names], whole=True
+        )
         histories = *self._histories.values(), *own_meetings, *awards.values()
-        entries = entries_in(histories, (*_STEPS, LineRecomputed, AwardNominated))
+        entries = entries_in(histories, (*_REVIEW_EVENTS, LineRecomputed, AwardNominated))
         self._entries = [entry for entry in entries if _is_review_entry(entry)]
-        self.own: list[PaperEntry] = []
-        self._of_unit: dict[str, PaperEntry] = {}
-        self._of_nomination: dict[Key, PaperEntry] = {}
+        self.document_entries: list[PaperEntry] = []
+        self._entry_by_unit: dict[str, PaperEntry] = {}
+        self._entry_by_nomination: dict[Key, PaperEntry] = {}
 
     def compare(
         self, rows: Mapping[Key, Values], kind: str, *, is_whole: bool, listed: Collection[str]
@@ -103,66 +128,82 @@ class ResentReview:
         plan = self._plan
 
         def is_probable(entry: PaperEntry) -> bool:
+            """Guess by kind, date and points whether an entry came from this file's document."""
             if kind_of(entry) != kind or not (ledger_rows := self._rows(entry)):
                 return False
             is_alike = all(
                 ledger_rows.get(key, {}).get(_POINTS) == row[_POINTS] for key, row in rows.items()
             )
-            is_its_day = entry.lead.on == (plan.day or plan.ledger.today())
-            return (is_its_day and any(unit in listed for unit, _ in ledger_rows)) or (
-                bool(kind) and is_alike
-            )
+            is_its_day = entry.lead_event.on == (plan.day or plan.ledger.today())
+            shares_a_unit = any(unit in listed for unit, _ in ledger_rows)
+            is_minutes = bool(kind)
+            return (is_its_day and shares_a_unit) or (is_minutes and is_alike)
 
-        def shares(events: Sequence[AnyRecorded]) -> bool:
+        def shares_a_scorecard(events: Sequence[AnyRecorded]) -> bool:
             return not {event.stream for event in events}.isdisjoint(map(self._streams.get, listed))
 
-        self.own = own_entries = of_paper(
-            plan, self._entries, shares_a_row=shares, is_probable=is_probable
+        self.document_entries = own_entries = entries_of_document(
+            plan, self._entries, shares_a_row=shares_a_scorecard, is_probable=is_probable
         )
         entry_rows = dict[Key, Values]()
         for entry in own_entries:
-            entry_rows |= (its := self._rows(entry))
-            self._of_unit |= {unit: entry for unit, _ in its}
-        file_heads, ledger_heads, former = headings(plan, own_entries, self._roll, self._roll_of)
-        changed_keys = [key for entry in own_entries for key, _ in self._moves(entry.events)]
-        known_rows = {key: row for key, row in rows.items() if key[0] in self._of_unit}
+            its_rows = self._rows(entry)
+            entry_rows |= its_rows
+            self._entry_by_unit |= {unit: entry for unit, _ in its_rows}
+        file_heads, ledger_heads, former = heading_rows(
+            plan, own_entries, self._file_attendance, self._recorded_attendance
+        )
+        changed_keys = [
+            key for entry in own_entries for key, _ in self._point_changes(entry.events)
+        ]
+        known_rows = {key: row for key, row in rows.items() if key[0] in self._entry_by_unit}
         added_rows: dict[Key, Values] = {
-            (unit,): {} for unit in sorted({*listed} - {*self._of_unit})
+            (unit,): {} for unit in sorted({*listed} - {*self._entry_by_unit})
         }
-        sharing = {entry for entry in own_entries if is_whole and shares(entry.events)}
+        sharing = {entry for entry in own_entries if is_whole and shares_a_scorecard(entry.events)}
         nominations = {key: entry for entry in own_entries for key in _nominations(entry.events)}
-        void_nominations = [key for entry in own_entries for key in _nominations(entry.void)]
-        # Only a paper that has nominated before can differ in that.
+        void_nominations = [
+            key for entry in own_entries for key in _nominations(entry.voided_events)
+        ]
+        # Compare nominations only if some were recorded from this document before.
         nominees = self._nominees if nominations or void_nominations else {}
-        self._of_nomination = nominations
+        self._entry_by_nomination = nominations
         former += ((key, {}) for key in void_nominations)
+        unlisted_units = [
+            (unit,)
+            for unit, entry in self._entry_by_unit.items()
+            if entry in sharing and unit not in listed
+        ]
+        # The file's rows, the valid recorded rows, and voided versions. A recorded row that the
+        # file lacks can be voided if it is in `may_go`; if only in `omitted`, it gets a note.
         plan.compare(
             file_heads | known_rows | added_rows | nominees,
             ledger_heads | entry_rows | {key: {} for key in nominations},
-            [*former, *(row for entry in own_entries for row in self._former(entry))],
+            [*former, *(row for entry in own_entries for row in self._former_rows(entry))],
             self._name,
             omitted=[
                 key
                 for key in changed_keys
                 if (key[0], TOTAL_LINE) not in rows and (key[0] in listed or not is_whole)
             ],
-            may_go=[
-                *((u,) for u, e in self._of_unit.items() if e in sharing and u not in listed),
-                *(nominations if self._names_nominees else ()),
-            ],
+            may_go=[*unlisted_units, *(nominations if self._names_nominees else ())],
             barred=self._advice_if_locked,
         )
-        if plan.answer == NEW:
-            self.own, self._of_unit, self._of_nomination = [], {}, {}
-        return {*self._of_unit}
+        if plan.answer == NEW:  # the user says that the file is another document
+            self.document_entries, self._entry_by_unit, self._entry_by_nomination = [], {}, {}
+        return {*self._entry_by_unit}
 
     @property
     def planned_nominations(self) -> set[Key]:
         """Return the (unit, award) nominations that the plan handles, to keep out of the form."""
         plan = self._plan
-        waiting = plan.added if plan.gone & self._of_nomination.keys() else set()
-        is_held = plan.corrects or plan.unanswered
-        held_keys = plan.replaced | (waiting if is_held else set()) if self.own else set()
+        if not self.document_entries:
+            return set()
+        held_keys = plan.replaced
+        lacks_a_nomination = plan.missing & self._entry_by_nomination.keys()
+        if lacks_a_nomination and (plan.corrects or plan.unanswered):
+            # The correction that drops a nomination also records the added ones.
+            held_keys = held_keys | plan.added
         return {key[1:] for key in held_keys if key[0] == _NOMINATED}
 
     def _advice_if_locked(self, keys: Collection[Key]) -> str:
@@ -170,9 +211,12 @@ class ResentReview:
 
         Empty if the file can correct all these rows.
         """
-        for unit in sorted({key[0] for key in keys} & self._of_unit.keys()):
-            lead = self._of_unit[unit].lead
-            if lead.by.role not in ABOVE_THE_LOCK and self._card_of(unit).stage not in TAKES:
+        for unit in sorted({key[0] for key in keys} & self._entry_by_unit.keys()):
+            lead = self._entry_by_unit[unit].lead_event
+            if (
+                lead.by.role not in ABOVE_THE_LOCK
+                and self._card_of(unit).stage not in RECOMPUTABLE_STAGES
+            ):
                 return (
                     "phiếu đã khóa, nên cụm, khối không tự sửa điểm được. Nếu đã ghi nhầm tệp, nhờ "
                     f"Thường trực Hội đồng mở sự kiện số {lead.position}, chọn «Sửa sai» và bỏ cả "
@@ -180,29 +224,30 @@ class ResentReview:
                 )
         return ""
 
-    def correct(self, table: MendedTable) -> None:
+    def plan_corrections(self, table: CorrectedTable) -> None:
         """Plan separate corrections for an entry's heading, points and nominations.
 
         On a locked scorecard, one correction cannot change both document number and points.
         """
         plan = self._plan
-        for entry in (entry for entry in self.own if entry.events and plan.corrects):
-            if entry.head in plan.changed:
-                patch = partial(self._with_heading, entry)
-                plan.acts.append(
-                    correction(plan, entry, ACT, partial(_prepare_and_patch, entry, patch))
-                )
-            keys = [k for k in plan.changed | plan.dropped if self._of_unit.get(k[0]) is entry]
+        for entry in (entry for entry in self.document_entries if entry.events and plan.corrects):
+            patches: list[Callable[[RequestValues], None]] = []
+            if entry.heading_key in plan.changed:
+                patches.append(partial(self._with_heading, entry))
+            keys = [
+                key
+                for key in plan.changed | plan.dropped
+                if self._entry_by_unit.get(key[0]) is entry
+            ]
             if keys:
-                patch = partial(with_lines, plan, entry, table, sorted(keys))
-                plan.acts.append(
-                    correction(plan, entry, ACT, partial(_prepare_and_patch, entry, patch))
-                )
-            if any(self._of_nomination.get(key) is entry for key in plan.dropped):
-                patch = partial(_prepare_and_patch, entry, self._with_nominees)
-                plan.acts.append(correction(plan, entry, ACT, patch))
+                patches.append(partial(patch_review_lines, plan, entry, table, sorted(keys)))
+            if any(self._entry_by_nomination.get(key) is entry for key in plan.dropped):
+                patches.append(self._with_nominees)
+            for patch in patches:
+                prepared_patch = partial(_prepare_and_patch, entry, patch)
+                plan.acts.append(plan_correction(plan, entry, ACT, prepared_patch))
 
-    def _with_nominees(self, request: Known) -> None:
+    def _with_nominees(self, request: RequestValues) -> None:
         """Take the dropped nominations out of a request, and put the added ones in."""
         plan, rows = self._plan, {row["unit"]: row for row in request["table"]}
         for _, unit, level in sorted(plan.added & self._nominees.keys()):
@@ -211,39 +256,44 @@ class ResentReview:
         for unit, row in rows.items():
             levels = row.get("nominated") or ()
             row["nominated"] = tuple(n for n in levels if (_NOMINATED, unit, n) not in plan.dropped)
-        request["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
+        request["table"] = [row for row in rows.values() if _has_values(row)]
 
     @property
-    def _roll(self) -> Values:
+    def _file_attendance(self) -> Values:
         """Return who was absent and who chaired, as far as the file states it."""
-        absent = self._unit_names(self._names.keys() - self._came) if self._came else None
+        absent = (
+            self._unit_names(self._names.keys() - self._present_units)
+            if self._present_units
+            else None
+        )
         return {_ABSENT: absent, _CHAIR: self._names.get(self._chair or "")}
 
-    def _roll_of(self, events: Sequence[AnyRecorded]) -> Values:
+    def _recorded_attendance(self, events: Sequence[AnyRecorded]) -> Values:
         for facts in (r.facts for r in events if isinstance(r.facts, MeetingHeld)):
             roll = {"present": self._unit_names(self._names.keys() - {*facts.present})}
             roll["chair"] = self._names.get(facts.chair, facts.chair)
-            roll |= dict.fromkeys(facts.stand_ins, UNSTATED)
+            # The keys are the event's field names, so "present" holds the absentees here.
+            roll |= dict.fromkeys(facts.placeholder_fields, UNSTATED)
             return {_ABSENT: roll["present"], _CHAIR: roll["chair"]}
         return {}
 
     def _unit_names(self, units: Collection[str]) -> str:
         return ", ".join(name for unit, name in self._names.items() if unit in units) or "không ai"
 
-    def _with_heading(self, entry: PaperEntry, request: Known) -> None:
-        with_heading(self._plan, entry, request)
+    def _with_heading(self, entry: PaperEntry, request: RequestValues) -> None:
+        patch_heading(self._plan, entry, request)
         rows = {row["unit"]: row for row in request["table"]}
-        for attendance in _AT & {name for row in rows.values() for name in row}:
+        for attendance in _ATTENDANCE_FIELDS & {name for row in rows.values() for name in row}:
             for unit in self._names:
                 row = rows.setdefault(unit, {"unit": unit})
-                row.update(
-                    {attendance: unit in self._came or None, _ASSUMED: None} if self._came else {}
-                )
-                row.update({"chaired": unit == self._chair or None} if self._chair else {})
-        request["table"] = [row for row in rows.values() if any(row[n] for n in row if n != "unit")]
+                if self._present_units:
+                    row |= {attendance: unit in self._present_units or None, _ASSUMED: None}
+                if self._chair:
+                    row["chaired"] = unit == self._chair or None
+        request["table"] = [row for row in rows.values() if _has_values(row)]
 
     def _name(self, key: Key) -> str:
-        if key[0] == HEAD:
+        if key[0] == HEADING_KEY:
             return "Văn bản"
         if key[0] == _NOMINATED:
             return f"{self._names[key[1]]}, suy tôn {self._award_name(key[2])}"
@@ -252,17 +302,21 @@ class ResentReview:
 
     def _rows(self, entry: PaperEntry) -> dict[Key, Values]:
         """Return the lines and totals of the cards whose review an entry left complete."""
-        rows, last = dict[Key, Values](), {r.stream: r for r in entry.events}
-        reasons = {key: row.get(_REASON) for key, row in self._moves(entry.events)}
+        rows: dict[Key, Values] = {}
+        last = {event.stream: event for event in entry.events}
+        reasons = {key: row.get(_REASON) for key, row in self._point_changes(entry.events)}
         self_scored_streams = {r.stream for r in entry.events if is_self_score(r)}
         for unit, stream in ((u, s) for u, s in self._streams.items() if s in last):
             past = [r for r in standing(self._histories[stream]) if r.order <= last[stream].order]
             card = Scorecard.folded(stream, past)
             if card.stage in _UNFINISHED or not card.leaves:
                 continue
-            rows[unit, TOTAL_LINE] = {_POINTS: card.sum(Layer.AGREED)[0]}
+            total, _ = card.total_and_missing(Layer.AGREED)
+            rows[unit, TOTAL_LINE] = {_POINTS: total}
             for code, group in self._groups_of(unit).items():
-                card = card.knowing(code, group.covers if {*group.covers} <= {*card.leaves} else ())
+                card = card.with_group(
+                    code, group.covers if {*group.covers} <= {*card.leaves} else ()
+                )
             for code in (*card.leaves, *card.groups):
                 if (figure := card.figure(code, Layer.AGREED)) is None or (unit, code) in rows:
                     continue
@@ -270,40 +324,47 @@ class ResentReview:
                 rows[unit, code] = {
                     _POINTS: figure,
                     _REASON: reasons.get((unit, code)),
-                    _OWN: self_score,
+                    _SELF_SCORE: self_score,
                 }
         return rows
 
-    def _moves(self, events: Sequence[AnyRecorded]) -> Iterator[tuple[Key, Values]]:
+    def _point_changes(self, events: Sequence[AnyRecorded]) -> Iterator[tuple[Key, Values]]:
         """Yield the key, new points and reason of each event that changes a criterion's points."""
-        for event in (event for event in events if isinstance(event.facts, _MOVES)):
+        for event in (event for event in events if isinstance(event.facts, _POINT_CHANGES)):
             key = Scorecard.part(event.stream, "unit"), event.facts.criterion
             yield key, {_POINTS: event.facts.after, _REASON: vars(event.facts).get("reason")}
 
-    def _former(self, entry: PaperEntry) -> Iterator[tuple[Key, Values]]:
+    def _former_rows(self, entry: PaperEntry) -> Iterator[tuple[Key, Values]]:
         """Yield the lines and totals as they were before each correction."""
         versions = dict[tuple[object, Key], Values]()
-        for event in (event for event in entry.void if Scorecard.owns(event.stream)):
+        for event in (event for event in entry.voided_events if Scorecard.owns(event.stream)):
             unit = Scorecard.part(event.stream, "unit")
             if isinstance(event.facts, SelfScoreSubmitted) and event.facts.entered_by:
-                lines = lines_set(event.facts)
+                lines = line_movements(event.facts)
                 versions |= {(event.act, (unit, n.criterion)): {_POINTS: n.after} for n in lines}
-            versions |= {(event.act, key): row for key, row in self._moves([event])}
+            versions |= {(event.act, key): row for key, row in self._point_changes([event])}
             if event.facts.settles or isinstance(event.facts, ReviewCompleted):
                 versions[event.act, (unit, TOTAL_LINE)] = {_POINTS: event.facts.total}
         yield from ((key, row) for (_, key), row in versions.items())
-        for event in (
-            event for event in entry.events if event.corrects and not event.corrects.replaced
-        ):
+        for event in entry.events:
+            # If a correction added this event, its `before` was the row's earlier value.
             before = vars(event.facts).get("before")
-            yield from (
-                (key, {_POINTS: before}) for key, _ in self._moves([event]) if before is not None
-            )
+            if event.corrects and not event.corrects.replaced and before is not None:
+                yield from ((key, {_POINTS: before}) for key, _ in self._point_changes([event]))
+
+
+def _has_values(row: RequestValues) -> bool:
+    """Return whether a row of a request's table says anything besides which unit it is for."""
+    return any(value for name, value in row.items() if name != "unit")
 
 
 def _is_review_entry(entry: PaperEntry) -> bool:
     """Return whether the command for a cluster's table can have recorded this entry."""
-    events = [event for event in entry.events or entry.void if isinstance(event.facts, _STEPS)]
+    events = [
+        event
+        for event in entry.events or entry.voided_events
+        if isinstance(event.facts, _REVIEW_EVENTS)
+    ]
     return bool(events) and ACTIONS[ACT] in acts_that_record(events)
 
 
@@ -312,12 +373,12 @@ def _nominations(events: Sequence[AnyRecorded]) -> Iterator[Key]:
         yield _NOMINATED, Award.part(event.stream, "unit"), event.facts.level
 
 
-def row_of(line: ReadLine, self_score: ReadLine | None = None) -> Values:
+def row_of(line: FileLine, self_score: FileLine | None = None) -> Values:
     """Return a line of a file as a row; `self_score` is the self-score that the file repeats."""
     return {
         _POINTS: line.figure,
         _REASON: line.note or None,
-        _OWN: self_score.figure if self_score else None,
+        _SELF_SCORE: self_score.figure if self_score else None,
     }
 
 
@@ -326,19 +387,18 @@ def kind_of(entry: PaperEntry) -> str:
     meeting_kinds = {r.facts.kind for r in entry.events if isinstance(r.facts, MeetingHeld)}
     if MeetingKind.YEAREND in meeting_kinds:
         return "tong-ket"
-    return (
-        "thong-nhat"
-        if meeting_kinds or any(type(r.facts) is ScoresAgreed for r in entry.events)
-        else ""
-    )
+    is_agreement = meeting_kinds or any(type(r.facts) is ScoresAgreed for r in entry.events)
+    return "thong-nhat" if is_agreement else ""
 
 
-def _prepare_and_patch(entry: PaperEntry, patch: Callable[[Known], None], request: Known) -> None:
+def _prepare_and_patch(
+    entry: PaperEntry, patch: Callable[[RequestValues], None], request: RequestValues
+) -> None:
     """Give each line of a request its own documents and `seen` points, then apply `patch`."""
-    paper = paper_of(entry.lead)
+    paper = paper_of(entry.lead_event)
     for line in request["lines"]:
         documents = line["documents"] or request["documents"]
-        is_plain = paper and all(same_paper(document, paper) for document in documents)
+        is_plain = paper and all(is_same_document(document, paper) for document in documents)
         line |= {"documents": () if is_plain else documents, "seen": line["before"]}
     request["documents"] = () if request["source"] or not paper else (paper,)
     for row in (row for steps in request["table"] for row in steps.get("reprimands", ())):

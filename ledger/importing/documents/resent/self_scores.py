@@ -1,6 +1,10 @@
 """Compare re-uploaded self-scores with the ledger: a change is a typo or a new submission.
 
-A row is one criterion (`line`) of one unit's scorecard (`card`). See `plan.py`.
+A self-score is the points that a unit gives itself. An office may enter it for the unit from a
+file (a "copy"), and upload that file again. Both sides are turned into rows, one for each
+criterion (`line`) of a unit's scorecard (`card`), keyed by (unit, criterion). `FilePlan.compare`
+(in `../plan.py`) finds the differences and takes the user's answer. For a typo, a correction is
+added to `plan.acts`; for a `NEW` submission, the unit goes into the ordinary submission form.
 """
 
 from collections.abc import Iterator, Mapping
@@ -8,12 +12,12 @@ from contextlib import suppress
 from decimal import Decimal, InvalidOperation
 from functools import partial
 
-from ledger.acts.correcting.requests import Known
+from ledger.acts.correcting.requests import RequestValues
 from ledger.aggregates.scorecard import CardStage, Scorecard, SelfScoreSubmitted
 from ledger.desk.forms.choices import Choices
 from ledger.importing.documents.plan import ANSWER, NEW, FilePlan, Key
-from ledger.importing.documents.resent.entries import PaperEntry, correction, entries_in
-from ledger.importing.documents.scores.cards import ReadCard, line_values
+from ledger.importing.documents.resent.entries import PaperEntry, entries_in, plan_correction
+from ledger.importing.documents.scores.cards import FileScorecard, line_values
 from ledger.importing.matching import Values
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import DocumentRef, typed_points
@@ -21,7 +25,7 @@ from ledger.kernel.values import DocumentRef, typed_points
 _ACT = "cluster.submit-scores"
 
 
-def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> set[str]:
+def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, FileScorecard]) -> set[str]:
     """Compare the scorecards that the uploader's organisation earlier entered for the units.
 
     Return the units to keep out of the form. Scores that a unit submitted itself, that follow a
@@ -33,43 +37,55 @@ def compare(plan: FilePlan, choices: Choices, cards: Mapping[str, ReadCard]) -> 
     copies: dict[str, AnyRecorded] = {}
     for unit, card in cards.items():
         stream = Scorecard.stream_id(choices.season, unit)
-        codes = choices.sent_as(unit)
+        codes = choices.submitted_codes(unit)
         entries = entries_in([plan.ledger.journal.history(stream)], (SelfScoreSubmitted,))
         last = next((entry for entry in reversed(entries) if entry.events), None)
+        # `is_stopped`: the file has an unusable cell. `codes` maps present criteria to submitted.
         if not last or card.is_stopped or not card.lines.keys() <= codes.keys():
             continue
-        submission, is_returned = last.events[-1], choices.card_of(unit).stage is CardStage.RETURNED
-        is_copy = submission.by.body == plan.by.body and submission.on_behalf_of == unit
+        submission = last.events[-1]
+        is_returned = choices.card_of(unit).stage is CardStage.RETURNED
+        is_copy = submission.by.body == plan.uploader.body and submission.on_behalf_of == unit
         if is_copy and not is_returned:
             copies[unit] = submission
             rows |= {(unit, code): _row(values) for code, values in _values(card).items()}
             ledger_rows |= _rows(unit, submission, codes)
-            former += (row for r in last.void for row in _rows(unit, r, codes))
+            former += (row for r in last.voided_events for row in _rows(unit, r, codes))
     differing = {key[0] for key in rows if rows[key] != ledger_rows.get(key)}
     plan.labels[NEW] = "Đơn vị gửi lại điểm tự chấm: ghi là lần gửi mới"
-    if plan.stated.get("reason") and not plan.reason:  # only a new submission has this field
-        plan.stated = {ANSWER: NEW, **plan.stated}
+    if plan.stated_fields.get("reason") and not plan.reason:  # only a new submission has this field
+        plan.stated_fields = {ANSWER: NEW, **plan.stated_fields}
     plan.compare(
         rows,
         ledger_rows,
         former,
         lambda key: f"{choices.names_of_units[key[0]]}, {key[1]}",
-        may_be_new=any(map(choices.takes, differing)),
+        may_be_new=any(map(choices.is_stage_allowed, differing)),
     )
     for unit in sorted({unit for unit, _ in plan.changed}) if plan.corrects else ():
-        codes = choices.sent_as(unit)
-        lines = {codes[c]: v for c, v in _values(cards[unit]).items() if (unit, c) in plan.changed}
-        patch = partial(_patch, unit, copies[unit], lines)
-        plan.acts.append(correction(plan, PaperEntry([copies[unit]]), _ACT, patch, whole=False))
+        codes = choices.submitted_codes(unit)
+        changed_lines = {
+            codes[code]: values
+            for code, values in _values(cards[unit]).items()
+            if (unit, code) in plan.changed
+        }
+        patch = partial(_patch, unit, copies[unit], changed_lines)
+        plan.acts.append(
+            plan_correction(plan, PaperEntry([copies[unit]]), _ACT, patch, whole=False)
+        )
     return copies.keys() - (differing if plan.answer == NEW else set())
 
 
-def _values(card: ReadCard) -> dict[str, dict[str, str]]:
+def _values(card: FileScorecard) -> dict[str, dict[str, str]]:
     return {code: line_values(line, card.leaves[code]) for code, line in card.lines.items()}
 
 
 def _row(values: Mapping[str, str]) -> Values:
-    """Return the one thing that a unit enters on a line: its points, its result or its level."""
+    """Return a row with the one value that a unit enters for a criterion, under an empty label.
+
+    `values` has one item: `points`, a `measured` result, or the `key` of a level reached.
+    Numbers are normalised, so that 5,0 equals 5.
+    """
     ((part, text),) = values.items()
     with suppress(InvalidOperation):
         if part != "key":
@@ -83,16 +99,21 @@ def _rows(
 ) -> Iterator[tuple[Key, Values]]:
     """Yield the rows of a self-score, under the present codes of its criteria."""
     lines = {line.criterion: line for line in submission.facts.lines}
-    for code, line in (
-        (new_code, lines[old_code]) for new_code, old_code in codes.items() if old_code in lines
-    ):
-        part = "points" if line.rule is None else "key" if line.key else "measured"
+    for code, old_code in codes.items():
+        if old_code not in lines:
+            continue
+        line = lines[old_code]
+        rule_input = "key" if line.key else "measured"
+        part = "points" if line.rule is None else rule_input
         value = getattr(line, part)
         yield (unit, code), _row({part: "" if value is None else str(value).replace(".", ",")})
 
 
 def _patch(
-    unit: str, submission: AnyRecorded, lines: Mapping[str, Mapping[str, str]], request: Known
+    unit: str,
+    submission: AnyRecorded,
+    lines: Mapping[str, Mapping[str, str]],
+    request: RequestValues,
 ) -> None:
     """Put the file's values into the request of one unit's self-score.
 

@@ -1,6 +1,8 @@
 """Compare a re-uploaded verification of scores with the ledger, and plan the corrections.
 
-A row is a criterion (`line`) that the verification changed on one unit's scorecard.
+In a verification, the council's secretariat changes points on units' scorecards. People fix a typo
+by uploading its file again. A row is one changed criterion (`line`), keyed by (unit, criterion).
+An "entry" is the events that one command recorded; the `plan` collects differences and commands.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -8,17 +10,17 @@ from decimal import Decimal
 from functools import partial
 
 from ledger.acts.correcting.in_place import entry_at
-from ledger.acts.correcting.requests import Known, acts_that_record
+from ledger.acts.correcting.requests import RequestValues, acts_that_record
 from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.scorecard import CouncilScoreDetermined, Scorecard
 from ledger.aggregates.scorecard.events import Figure
 from ledger.importing.documents.plan import NEW, FilePlan, Key
 from ledger.importing.documents.resent.entries import (
     PaperEntry,
-    correction,
     entries_in,
-    of_paper,
-    taking_back,
+    entries_of_document,
+    plan_correction,
+    voiding_commands,
 )
 from ledger.kernel.events import AnyRecorded
 
@@ -37,25 +39,24 @@ def compare(
     `figures` are the file's points by unit and criterion, and `name` labels a row. With
     `is_whole`, a recorded row that the file lacks counts as removed. If the user chose to
     correct, the commands that void or correct the old entries are appended to `plan.acts`.
-    `plan.goes_on` is set to whether the plan has any commands.
+    `plan.has_more_to_record` is set to whether the plan has any commands.
 
     Returns the changed rows' keys, to keep them out of the form for a new verification; none if
     the user says that the file is a new document. Criteria that this document has not changed
     before are left to the form.
     """
     histories = plan.ledger.journal.below(Scorecard.stream_prefix(plan.place["season"])).values()
-    own_entries = of_paper(
+    own_entries = entries_of_document(
         plan,
         entries_in(histories, (CouncilScoreDetermined,)),
         shares_a_row=lambda _: False,
         is_probable=lambda _: False,
     )
-    lines = {
-        entry: _lines(entry.events)
-        for entry in own_entries
-        for events in [entry_at(plan.ledger, entry.events[0].position, whole=True)]
-        if any(act.name == VERIFY for act in acts_that_record(events))
-    }
+    lines = {}
+    for entry in own_entries:
+        events = entry_at(plan.ledger, entry.events[0].position, whole=True)
+        if any(act.name == VERIFY for act in acts_that_record(events)):
+            lines[entry] = _lines(entry.events)
     ledger_rows = {
         key: {_POINTS: line.after}
         for its_lines in lines.values()
@@ -70,10 +71,12 @@ def compare(
     for entry, keys in lines.items() if plan.corrects else ():
         # A correction cannot remove a line from a locked scorecard, so void its event instead.
         undone_events = [event for event in entry.events if _is_undone(plan, event, file_points)]
-        plan.acts += taking_back(plan, PaperEntry(undone_events))
+        plan.acts += voiding_commands(plan, PaperEntry(undone_events))
         if (keys.keys() - _lines(undone_events).keys()) & plan.changed:
-            plan.acts.append(correction(plan, entry, VERIFY, partial(_patch, plan, file_points)))
-    plan.goes_on = bool(plan.acts)
+            plan.acts.append(
+                plan_correction(plan, entry, VERIFY, partial(_patch, plan, file_points))
+            )
+    plan.has_more_to_record = bool(plan.acts)
     return () if plan.answer == NEW else plan.changed
 
 
@@ -94,7 +97,9 @@ def _lines(events: Iterable[AnyRecorded]) -> dict[Key, Figure]:
     }
 
 
-def _patch(plan: FilePlan, file_points: Mapping[Key, Decimal | None], request: Known) -> None:
+def _patch(
+    plan: FilePlan, file_points: Mapping[Key, Decimal | None], request: RequestValues
+) -> None:
     """Give a verification's changed lines the file's points."""
     for line in request["lines"]:
         if (key := (line["unit"], line["criterion"])) in plan.changed:

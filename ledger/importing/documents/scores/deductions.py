@@ -5,7 +5,11 @@ theo văn bản 45/UBND». That is a 2-point deduction for the reprimand and a 1
 The user confirms on which criterion each reprimand was deducted, and by how much.
 
 Here a paper is a reprimand document, a figure is a criterion's points, and a cut is the points
-that the table takes off. A reprimand is applied once the ledger has deducted it.
+that the table takes off. A reprimand is applied once the ledger has deducted it. A mention is a
+document that a note cites; it is "spared" if the note says that it costs nothing or is refunded.
+A `Leaf` is a criterion's definition, and `TARIFF_LINE` is the criterion that a regulation adds
+for deductions. Doubts are warnings in the preview. `_ask` adds a question to the preview, and
+returns the user's answer, or the default `first`.
 """
 
 from collections import Counter
@@ -15,12 +19,16 @@ from decimal import Decimal
 from functools import partial
 from typing import NamedTuple
 
-from ledger.acts.scoring.repeated_cuts import OTHER_MATTER, PointCut, question_on_cuts
+from ledger.acts.scoring.repeated_deductions import (
+    OTHER_MATTER,
+    PointCut,
+    repeated_deduction_refusal,
+)
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.desk.forms.choices import Choices
 from ledger.importing.documents.filled_form import FilledForm
-from ledger.importing.documents.reprimands import kinds_named
-from ledger.importing.documents.scores.cards import ReadLine
+from ledger.importing.documents.reprimands import reprimand_kinds_in
+from ledger.importing.documents.scores.cards import FileLine
 from ledger.importing.documents.scores.totals import criteria_named
 from ledger.kernel import patterns as re
 from ledger.kernel.values import numbers_cited, viet, viet_whole
@@ -28,23 +36,27 @@ from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.rulebook.leaf import NOTHING, Leaf
 from ledger.rulebook.tariffs import TARIFF_LINE, reprimand_price
 from ledger.rulebook.total_line import TOTAL_LINE
-from ledger.rulebook.unitemised import line_called
-from ledger.tables.candidates import NO
+from ledger.rulebook.unitemised import line_label
 from ledger.tables.cells import BadCell, points
-from ledger.tables.headings import plain
+from ledger.tables.choice_questions import NO
+from ledger.tables.headings import normalised_text
 from ledger.tables.table import TableReading
-from ledger.text.cited_papers import Mention, read_note
+from ledger.text.cited_papers import CitedDocument, read_note
 
 _NOT_FOR_IT, _YES = "Bảng không trừ theo văn bản này", "so"
 _DENIED = re.compile(r"\b(?:khong|chua) (?:bi|co|tru|tinh)\b")
+_Rank = tuple[bool | Decimal, ...]
+"""A sort key for the criteria on which a reprimand may be deducted; the greatest is the default."""
+_INFERRED: _Rank = (True,)
+"""Ranks just below a citing cell whose criterion the note names, and above all other cells."""
 
 
-class PaperShare(NamedTuple):
-    """One reprimand's deduction in a cell. `included`: the ledger's points already reflect it."""
+class ReprimandShare(NamedTuple):
+    """One reprimand's deduction in a cell; `is_already_deducted` if the ledger's points show it."""
 
     paper: ReprimandTold
     amount: Decimal
-    included: bool = False
+    is_already_deducted: bool = False
 
     @property
     def reason(self) -> str:
@@ -60,39 +72,39 @@ class PaperShare(NamedTuple):
 
 @dataclass
 class NotedCell:
-    """A criterion that a table changes from `was` to `figure`, with the reprimands it deducts.
+    """A criterion that a table changes from `before` to `figure`, with the reprimands it deducts.
 
-    The change is an adjustment from `was` to `rest`, which cites the document `numbers`, followed
-    by the deductions in `shares`. `for_other` means that the adjustment raises the points for a
-    reason other than refunding a reprimand.
+    The change is an adjustment from `before` to `before_deductions`, which cites the documents in
+    `cited_numbers`, followed by the deductions in `shares`. `for_other` means that the adjustment
+    raises the points for a reason other than refunding a reprimand.
     """
 
     code: str
     leaf: Leaf
-    was: Decimal
+    before: Decimal
     figure: Decimal
     note: str
     name: str
     """The criterion's name for use in messages."""
-    held: Decimal
+    already_deducted: Decimal
     """The minimum that reprimands already applied have deducted on this criterion."""
-    returned: Decimal = NOTHING
+    refunded: Decimal = NOTHING
     """The part of those deductions that the note refunds."""
-    is_rows: bool = False
+    has_shared_note: bool = False
     """Whether the note is that of the unit's row, which other cells have too."""
-    shares: list[PaperShare] = field(default_factory=list)
-    numbers: list[str] = field(default_factory=list)
+    shares: list[ReprimandShare] = field(default_factory=list)
+    cited_numbers: list[str] = field(default_factory=list)
     for_other: bool = False
 
     @property
-    def cut(self) -> Decimal:
-        """The points that the table takes."""
-        return self.was - self.figure
+    def decrease(self) -> Decimal:
+        """The points that the table takes off; negative if it raises them."""
+        return self.before - self.figure
 
     @property
-    def room(self) -> Decimal:
+    def unexplained_loss(self) -> Decimal:
         """The points below the maximum that no applied reprimand accounts for."""
-        return self.leaf.full - self.figure - self.held
+        return self.leaf.full_points - self.figure - self.already_deducted
 
     @property
     def is_at_floor(self) -> bool:
@@ -100,23 +112,30 @@ class NotedCell:
         return self.figure == self.leaf.span()[0]
 
     @property
-    def rest(self) -> Decimal:
+    def before_deductions(self) -> Decimal:
         """The points before the reprimands in `shares` are deducted."""
-        rest = self.figure + sum(share.amount for share in self.shares if not share.included)
-        return min(rest, max(self.was + self.returned, self.figure)) if self.is_at_floor else rest
+        rest = self.figure + sum(
+            share.amount for share in self.shares if not share.is_already_deducted
+        )
+        return (
+            min(rest, max(self.before + self.refunded, self.figure)) if self.is_at_floor else rest
+        )
 
     @property
     def says(self) -> str:
         """The label of this cell as an option in a question."""
         figure = viet(self.figure)
-        moves = f"từ {viet(self.was)} còn {figure}" if self.cut > 0 else f"{figure}, đã trừ rồi"
+        moves = (
+            f"từ {viet(self.before)} còn {figure}" if self.decrease > 0 else f"{figure}, đã trừ rồi"
+        )
         label = {TARIFF_LINE: "điểm trừ", TOTAL_LINE: self.name}.get(self.code, self.code)
         return f"{label}: {moves}"
 
     @property
     def fields(self) -> dict[str, str]:
         """Return the adjustment's form fields that refer to reprimands."""
-        return {"cited_numbers": "; ".join(self.numbers), "for_other": "1" * self.for_other}
+        for_other = "1" if self.for_other else ""
+        return {"cited_numbers": "; ".join(self.cited_numbers), "for_other": for_other}
 
 
 class Deductions:
@@ -130,12 +149,13 @@ class Deductions:
     ) -> None:
         """Keep the form that takes the questions and doubts."""
         self._choices, self._form, self._unit, self._in_steps = choices, form, unit, in_steps
-        self._ask, self._name = partial(form.ask, table), choices.names_of_units[unit]
+        self._ask = partial(form.ask, table)
+        self._name = choices.names_of_units[unit]
         self._papers: list[ReprimandTold] = []
 
     def cells(
         self,
-        lines: Mapping[str, ReadLine],
+        lines: Mapping[str, FileLine],
         leaves: Mapping[str, Leaf],
         now: Mapping[str, Decimal | None],
         reason: str = "",
@@ -160,48 +180,48 @@ class Deductions:
                 line.figure if before is None else before,
                 line.figure,
                 line.note or reason,
-                line_called(code, groups),
+                line_label(code, groups),
                 sum((cost.least for cost in costs if cost.criterion == code), NOTHING),
             )
-        self._warn_of_missing_papers([cell.note for cell in cells.values() if cell.cut > 0])
+        self._warn_of_missing_papers([cell.note for cell in cells.values() if cell.decrease > 0])
         notes = Counter(cell.note for cell in cells.values())
         for cell in cells.values():
-            cell.returned = self._points_returned(cell) if self._in_steps else NOTHING
-            cell.is_rows = notes[cell.note] > 1
+            cell.refunded = self._points_returned(cell) if self._in_steps else NOTHING
+            cell.has_shared_note = notes[cell.note] > 1
         due = [p for p in self._papers if p.state == "UNAPPLIED"]
-        placements = [(paper, self._line_of(paper, [*cells.values()])) for paper in due]
-        faults = [
-            fault
-            for code, cell in cells.items()
-            if (
-                fault := self._share(
-                    cell, [paper for paper, line_code in placements if line_code == code]
-                )
-            )
-        ]
+        placements = [(paper, self._ask_for_criterion(paper, [*cells.values()])) for paper in due]
+        faults = []
+        for code, cell in cells.items():
+            papers = [paper for paper, line_code in placements if line_code == code]
+            if fault := self._assign_shares(cell, papers):
+                faults.append(fault)
         if faults:
-            self._form.leave(self._name, "; ".join(faults))
+            self._form.postpone(self._name, "; ".join(faults))
             return None
         for cell in cells.values():
-            self._cite(cell)
+            self._ask_for_citations(cell)
             self._report_shares(cell)
             self._offer_other_matter(cell)
         return cells
 
     def _offer_other_matter(self, cell: NotedCell) -> None:
         """Offer a «different matter» check box if an earlier deduction cites the same reprimand."""
-        places = [
+        reprimand_keys = [
             (ReprimandBatch.stream_id(paper.season, paper.batch), paper.code)
-            for paper, _, is_included in cell.shares
-            if not is_included
+            for paper, _, is_already_deducted in cell.shares
+            if not is_already_deducted
         ]
-        cuts = [PointCut(cell.code, cell.was, cell.figure, places=places)] if places else []
+        cuts = (
+            [PointCut(cell.code, cell.before, cell.figure, reprimand_keys=reprimand_keys)]
+            if reprimand_keys
+            else []
+        )
         card = self._choices.card_of(self._unit)
-        if question := question_on_cuts(self._choices.ledger, card, cuts):
+        if question := repeated_deduction_refusal(self._choices.ledger, card, cuts):
             self._form.offers = {**self._form.offers, OTHER_MATTER: f"Là việc khác ({question})"}
 
-    def _paper(self, mention: Mention) -> ReprimandTold | None:
-        """Return the unit's paper that a note means; a number without a symbol may fit several."""
+    def _reprimand_meant(self, mention: CitedDocument) -> ReprimandTold | None:
+        """Return the unit's reprimand with a mention's number; None unless just one has it."""
         matches = [
             paper
             for paper in self._papers
@@ -210,12 +230,14 @@ class Deductions:
         ]
         return matches[0] if len(matches) == 1 else None
 
-    def _mention(self, paper: ReprimandTold, cell: NotedCell) -> Mention | None:
-        return next((m for m in read_note(cell.note).mentions if self._paper(m) is paper), None)
+    def _mention(self, paper: ReprimandTold, cell: NotedCell) -> CitedDocument | None:
+        return next(
+            (m for m in read_note(cell.note).mentions if self._reprimand_meant(m) is paper), None
+        )
 
     def _warn_of_missing_papers(self, notes: Sequence[str]) -> None:
         """Warn of each reprimand that a cut cites and the ledger lacks."""
-        for note in filter(kinds_named, dict.fromkeys(notes)):
+        for note in filter(reprimand_kinds_in, dict.fromkeys(notes)):
             papers = self._choices.units_reprimanded.items()
             citations = (document.printed for document, units in papers if self._unit in units)
             known_numbers = {number for citation in citations for number in numbers_cited(citation)}
@@ -227,59 +249,85 @@ class Deductions:
             if lacking := [
                 mention.number
                 for mention in mentions
-                if mention.number not in known_numbers and not self._paper(mention)
+                if mention.number not in known_numbers and not self._reprimand_meant(mention)
             ]:
                 self._form.doubts.append(
                     f"{self._name} bị trừ theo văn bản số {', '.join(lacking)}, mà sổ chưa có "
                     "văn bản phê bình, nhắc nhở đó của đơn vị; hãy ghi cả văn bản ấy"
                 )
 
-    def _line_of(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
+    def _ask_for_criterion(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
         """Ask on which criterion a reprimand is deducted; return its code, or `NO`.
 
-        The default is the best match among the cells whose notes cite the reprimand.
+        The default is the best match for the notes that cite the reprimand. If none cites it, it
+        is a cut whose note names its kind, or else an unexplained cut on `TARIFF_LINE`.
         """
-        citing = [(c, m) for c in cells if (m := self._mention(paper, c)) and m.may_cost(c.cut)]
-        fits: dict[str, tuple[bool | Decimal, ...]] = {}
-        for cell, mention in citing:
-            amount, is_named = mention.amount, cell.code in criteria_named(mention.sentence)
-            if not is_named and (
-                named_codes := criteria_named(mention.sentence) & {*self._choices.leaves}
-            ):
-                others = (c for c in cells if c.code in named_codes and c.leaf.type == "penalty")
-                fits |= {c.code: (True,) for c in others if c.room > 0 and c.code not in fits}
-                continue
-            total = sum(m.amount or 0 for m in read_note(cell.note).mentions)
-            room = cell.room + cell.returned
-            bears = room >= (amount or 0) and room > 0 and (self._in_steps or cell.cut >= 0)
-            is_penalty = cell.leaf.type == "penalty"
-            is_own = is_penalty or is_named or not cell.is_rows
-            if cell.cut > 0 or (is_own and (bears or (is_penalty and cell.is_at_floor))):
-                is_exact, is_enough = cell.cut in {amount, total or None}, cell.cut >= (amount or 1)
-                fits[cell.code] = is_named, is_exact, is_penalty and bears, is_enough, cell.cut
-        if not citing and (kind_match := self._by_kind(paper, cells)):
-            fits[kind_match] = (True,)
-        is_guessed = not (citing or fits) and self._is_unexplained(cells)
+        citing = [
+            (cell, mention)
+            for cell in cells
+            if (mention := self._mention(paper, cell)) and mention.may_cost(cell.decrease)
+        ]
+        ranks = self._rank_criteria(citing, cells)
+        if not citing and (kind_match := self._criterion_by_kind(paper, cells)):
+            ranks[kind_match] = _INFERRED
+        is_guessed = not (citing or ranks) and self._is_unexplained(cells)
         if is_guessed:
-            fits[TARIFF_LINE] = (True,)
-        options = {cell.code: cell.says for cell in cells if cell.cut > 0 or cell.code in fits}
+            ranks[TARIFF_LINE] = _INFERRED
+        options = {
+            cell.code: cell.says for cell in cells if cell.decrease > 0 or cell.code in ranks
+        }
         citation, code = paper.document.printed, NO
         if options:
             key = f"tru-{self._unit}-{paper.batch}-{paper.code}"
             label = f"{self._name} bị trừ theo «{citation}» ở"
-            likely = max(fits, key=fits.__getitem__, default=NO)
+            likely = max(ranks, key=ranks.__getitem__, default=NO)
             code = self._ask(key, label, {NO: _NOT_FOR_IT, **options}, first=likely)
-        if citing and not fits and code == NO:
+        if citing and not ranks and code == NO:
             says = f"ghi chú của {self._name} nêu «{citation}», mà điểm trong bảng chưa trừ đủ"
             self._form.doubts.append(f"{says}; văn bản đó vẫn chưa áp dụng")
         elif is_guessed and code == TARIFF_LINE:
             says = f"bảng không ghi vì sao {self._name} có điểm trừ"
             self._form.doubts.append(f"{says}; sổ tính cho «{citation}», hãy đối chiếu")
-        elif code != NO and len({cell.note for cell, _ in citing if cell.cut > 0}) > 1:
+        elif code != NO and len({cell.note for cell, _ in citing if cell.decrease > 0}) > 1:
             says = f"{self._name} bị trừ theo «{citation}» ở nhiều tiêu chí"
             line_name = next(cell.name for cell in cells if cell.code == code)
             self._form.doubts.append(f"{says}; sổ chỉ tính cho văn bản đó phần ở {line_name}")
         return code
+
+    def _rank_criteria(
+        self, citing: Sequence[tuple[NotedCell, CitedDocument]], cells: Sequence[NotedCell]
+    ) -> dict[str, _Rank]:
+        """Rank the criteria that may bear a reprimand, given the cells whose notes cite it."""
+        ranks: dict[str, _Rank] = {}
+        for cell, mention in citing:
+            named_codes = criteria_named(mention.sentence)
+            is_named = cell.code in named_codes
+            if not is_named and (other_codes := named_codes & {*self._choices.leaves}):
+                # The note points away from its own cell, so look at the criteria that it names.
+                for other in cells:
+                    is_named_penalty = other.code in other_codes and other.leaf.type == "penalty"
+                    if is_named_penalty and other.unexplained_loss > 0:
+                        ranks.setdefault(other.code, _INFERRED)
+            elif rank := self._rank_citing_cell(cell, mention.amount, is_named=is_named):
+                ranks[cell.code] = rank
+        return ranks
+
+    def _rank_citing_cell(
+        self, cell: NotedCell, amount: Decimal | None, *, is_named: bool
+    ) -> _Rank | None:
+        """Rank a cell whose note cites a reprimand for `amount`; None if it cannot bear it."""
+        note_total = sum(mention.amount or 0 for mention in read_note(cell.note).mentions)
+        room = cell.unexplained_loss + cell.refunded
+        has_room = room >= (amount or 0) and room > 0
+        can_cover_amount = has_room and (self._in_steps or cell.decrease >= 0)
+        is_penalty = cell.leaf.type == "penalty"
+        is_subject_of_note = is_penalty or is_named or not cell.has_shared_note
+        may_hide_deduction = can_cover_amount or (is_penalty and cell.is_at_floor)
+        if cell.decrease <= 0 and not (is_subject_of_note and may_hide_deduction):
+            return None
+        is_exact = cell.decrease in {amount, note_total or None}
+        is_enough = cell.decrease >= (amount or 1)
+        return is_named, is_exact, is_penalty and can_cover_amount, is_enough, cell.decrease
 
     def _is_unexplained(self, cells: Sequence[NotedCell]) -> bool:
         """Return whether the penalty line has an unexplained cut that fits unapplied reprimands.
@@ -288,41 +336,45 @@ class Deductions:
         """
         due = [paper for paper in self._papers if paper.state == "UNAPPLIED"]
         prices = sum(reprimand_price(self._choices.rules, paper.kind) for paper in due)
-        cuts = (c.cut for c in cells if c.code == TARIFF_LINE and c.cut > 0 and not c.note)
+        cuts = (
+            cell.decrease
+            for cell in cells
+            if cell.code == TARIFF_LINE and cell.decrease > 0 and not cell.note
+        )
         return any(len(due) == 1 or cut == prices for cut in cuts)
 
-    def _by_kind(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
+    def _criterion_by_kind(self, paper: ReprimandTold, cells: Sequence[NotedCell]) -> str:
         """Return the criterion whose note names this kind of reprimand without a number.
 
         An example is «bị nhắc nhở». Empty unless just one cut and one reprimand match.
         """
         same_kind_papers = [p for p in self._papers if p.kind == paper.kind and not p.duplicate_of]
-        bare_cuts = (cell for cell in cells if cell.cut > 0 and not read_note(cell.note).mentions)
+        bare_cuts = (
+            cell for cell in cells if cell.decrease > 0 and not read_note(cell.note).mentions
+        )
         cuts = [
             cell.code
             for cell in bare_cuts
-            if kinds_named(cell.note) == [paper.kind] and not _DENIED.search(plain(cell.note))
+            if reprimand_kinds_in(cell.note) == [paper.kind]
+            and not _DENIED.search(normalised_text(cell.note))
         ]
         return cuts[0] if len(cuts) == len(same_kind_papers) == 1 else ""
 
     def _points_returned(self, cell: NotedCell) -> Decimal:
         """Return the points that a note says applied papers get back."""
         refunds = (m for m in read_note(cell.note).mentions if m.is_spared)
-        limits = ((_points_held(self._paper(m), cell), m.amount) for m in refunds)
+        limits = ((_points_held(self._reprimand_meant(m), cell), m.amount) for m in refunds)
         return sum((min(most, amount or most) for most, amount in limits), NOTHING)
 
-    def _share(self, cell: NotedCell, papers: Sequence[ReprimandTold]) -> str:
+    def _assign_shares(self, cell: NotedCell, papers: Sequence[ReprimandTold]) -> str:
         """Ask for each reprimand's amount and set `cell.shares`; return an error, or empty."""
         if not papers:
             return ""
-        cut, room = cell.cut + cell.returned, cell.room + cell.returned
+        cut, room = cell.decrease + cell.refunded, cell.unexplained_loss + cell.refunded
+        likely_amounts = self._likely_amounts(cell, papers, cut)
         amounts = [
-            *map(
-                partial(self._amount, cell),
-                papers,
-                self._likely_amounts(cell, papers, cut),
-                strict=False,
-            )
+            self._ask_for_amount(cell, paper, likely)
+            for paper, likely in zip(papers, likely_amounts, strict=True)
         ]
         known_amounts = [amount for amount in amounts if amount is not None]
         if len(known_amounts) < len(papers):
@@ -332,25 +384,14 @@ class Deductions:
                 f"các văn bản trừ {viet_whole(total)} điểm, mà {cell.name} chỉ bị trừ "
                 f"{viet_whole(max(room, cut, NOTHING))}; hãy sửa số điểm trừ hoặc điểm trong bảng"
             )
-        # Mark as already deducted the smallest sum of amounts that lets the rest fit the cut.
-        sums: dict[Decimal, tuple[int, ...]] = {NOTHING: ()}
-        for index, amount in enumerate(known_amounts):
-            sums = {
-                included_sum + amount: (*indexes, index) for included_sum, indexes in sums.items()
-            } | sums
-        if total > max(room, cut):  # the line is at its floor
-            included_sum = max(
-                subtotal for subtotal in sums if subtotal <= max(room - max(cut, NOTHING), NOTHING)
-            )
-        else:
-            included_sum = min(
-                (subtotal for subtotal in sums if total - subtotal <= cut), default=total
-            )
+        deducted_indexes = _already_deducted_indexes(known_amounts, cut, room)
         shares = (
-            PaperShare(paper, known_amounts[index], index in sums[included_sum])
+            ReprimandShare(
+                paper, known_amounts[index], is_already_deducted=index in deducted_indexes
+            )
             for index, paper in enumerate(papers)
         )
-        cell.shares = sorted(shares, key=lambda share: not share.included)
+        cell.shares = sorted(shares, key=lambda share: not share.is_already_deducted)
         return ""
 
     def _likely_amounts(
@@ -360,28 +401,34 @@ class Deductions:
         note = read_note(cell.note)
         mentions = [self._mention(paper, cell) for paper in papers]
         amounts = [mention.amount if mention else None for mention in mentions]
-        others = []
+        other_amounts = []
         for mention in note.mentions:
             is_other_charge = (
                 mention not in mentions and mention.may_reprimand and not mention.is_spared
             )
-            if is_other_charge and not _points_held(self._paper(mention), cell):
-                others.append(mention.amount)
-        available = cut if cut > 0 or cell.leaf.type != "penalty" else cell.room
-        left = available - sum(filter(None, (*amounts, *others)))
-        left -= sum(amount for amount in note.loose if amount < available) if any(mentions) else 0
-        if left > 0 and len(papers) == 1 and not (any(mentions) and None in others):
-            return [left if amount is None else amount for amount in amounts]
+            if is_other_charge and not _points_held(self._reprimand_meant(mention), cell):
+                other_amounts.append(mention.amount)
+        available = cut if cut > 0 or cell.leaf.type != "penalty" else cell.unexplained_loss
+        unexplained_points = available - sum(filter(None, (*amounts, *other_amounts)))
+        if any(mentions):
+            unexplained_points -= sum(
+                amount for amount in note.unassigned_amounts if amount < available
+            )
+        # A sole reprimand without an amount gets those points, unless another may share them.
+        # Otherwise the regulation's standard amounts are used, if they add up to them.
+        may_be_shared = any(mentions) and None in other_amounts
+        if unexplained_points > 0 and len(papers) == 1 and not may_be_shared:
+            return [unexplained_points if amount is None else amount for amount in amounts]
         prices = {
             index: reprimand_price(self._choices.rules, paper.kind)
             for index, paper in enumerate(papers)
             if amounts[index] is None
         }
-        if all(prices.values()) and sum(prices.values()) == left:
+        if all(prices.values()) and sum(prices.values()) == unexplained_points:
             return [prices.get(index, amount) for index, amount in enumerate(amounts)]
         return amounts
 
-    def _amount(
+    def _ask_for_amount(
         self, cell: NotedCell, paper: ReprimandTold, likely: Decimal | None
     ) -> Decimal | None:
         key = f"muc-{self._unit}-{paper.batch}-{paper.code}-{cell.code}"
@@ -397,33 +444,32 @@ class Deductions:
             self._form.unanswered.append(self._form.defaults[-1])
         return None if amount is None else abs(amount)
 
-    def _cite(self, cell: NotedCell) -> None:
-        """Ask which other documents in the note explain the adjustment; set `cell.numbers`.
+    def _ask_for_citations(self, cell: NotedCell) -> None:
+        """Ask which other documents in the note explain the adjustment; set `cell.cited_numbers`.
 
         A decrease may be for a reprimand, and an increase may refund one. A cited reprimand that
         the ledger lacks will count as deducted once it is recorded.
         """
-        mentions, change = read_note(cell.note).mentions, cell.rest - cell.was
-        question_count, stated_amounts = 0, list[Decimal | None]()
-        for mention in mentions if change or cell.cut > 0 else ():
-            paper = self._paper(mention)
+        mentions = read_note(cell.note).mentions
+        change = cell.before_deductions - cell.before
+        question_count = 0
+        stated_amounts: list[Decimal | None] = []
+        for mention in mentions if change or cell.decrease > 0 else ():
+            paper = self._reprimand_meant(mention)
             held_points, amount = _points_held(paper, cell), mention.amount
             number = next(iter(_number(paper)), "") if paper else mention.number
-            if "/" not in number or (paper and paper.state == "UNAPPLIED"):
+            lacks_symbol = "/" not in number
+            if lacks_symbol or (paper and paper.state == "UNAPPLIED"):  # the latter was asked about
                 continue
             if change > 0 and held_points:
-                stays = amount >= held_points if amount else any(m.is_spared for m in mentions)
-                is_likely, verb = mention.is_spared or not stays, "được trả lại điểm đã trừ"
+                is_likely = _is_likely_refund(mention, mentions, held_points)
+                verb = "được trả lại điểm đã trừ"  # "gets the deducted points back"
                 options = {_YES: "Đúng", NO: "Bảng nâng điểm vì lý do khác"}
                 amount = amount if mention.is_spared or not amount else held_points - amount
             elif change <= 0:
                 amount = amount - held_points if amount and held_points else amount
-                is_taken = held_points or (paper and paper.points_most and cell.is_rows)
-                is_likely = bool(
-                    kinds_named(cell.note) or paper or (amount and mention.may_reprimand)
-                )
-                is_likely = bool(held_points) and amount == -change if is_taken else is_likely
-                is_likely, verb = is_likely and not mention.is_spared, "bị trừ"
+                is_likely = _is_likely_charge(cell, mention, paper, amount)
+                verb = "bị trừ"  # "loses points"
                 options = {_YES: "Đúng, đó là văn bản phê bình, nhắc nhở", NO: _NOT_FOR_IT}
             else:
                 continue
@@ -431,26 +477,29 @@ class Deductions:
             key = f"so-{self._unit}-{cell.code}-{number}"
             label = f"{self._name} {verb} theo văn bản số {number}"
             if self._ask(key, label, options, first=_YES if is_likely else NO) == _YES:
-                cell.numbers.append(number)
-                stated_amounts += (
-                    [amount] if mention.may_reprimand and (change or not cell.is_rows) else []
-                )
+                cell.cited_numbers.append(number)
+                if mention.may_reprimand and (change or not cell.has_shared_note):
+                    stated_amounts.append(amount)
             elif held_points and amount and not mention.is_spared:
                 says = (
                     f"sổ đã trừ {self._name} {viet_whole(held_points)} điểm "
                     f"theo văn bản số {number}"
                 )
                 self._form.doubts.append(f"{says}, ghi chú nêu {viet_whole(mention.amount)}")
-        holders = sum(bool(_points_held(paper, cell)) for paper in self._papers)
-        cell.for_other = change > 0 and not cell.numbers and 0 < holders == question_count
-        if (
-            stated_amounts
-            and None not in stated_amounts
-            and (total := sum(filter(None, stated_amounts))) != abs(change)
-        ):
+        refundable_count = sum(bool(_points_held(paper, cell)) for paper in self._papers)
+        is_every_refund_denied = not cell.cited_numbers and 0 < refundable_count == question_count
+        cell.for_other = change > 0 and is_every_refund_denied
+        self._warn_if_amounts_differ(cell, stated_amounts, change)
+
+    def _warn_if_amounts_differ(
+        self, cell: NotedCell, stated_amounts: Sequence[Decimal | None], change: Decimal
+    ) -> None:
+        """Warn if the note states every amount, and they do not add up to the adjustment."""
+        total = sum(filter(None, stated_amounts))
+        if stated_amounts and None not in stated_amounts and total != abs(change):
             self._form.doubts.append(
                 f"{self._name}, {cell.name}: ghi chú nêu {viet_whole(Decimal(total))} điểm "
-                f"theo văn bản số {', '.join(cell.numbers)}, "
+                f"theo văn bản số {', '.join(cell.cited_numbers)}, "
                 f"mà sổ sẽ tính theo bảng là {viet_whole(abs(change))}"
             )
 
@@ -459,26 +508,75 @@ class Deductions:
         if not cell.shares:
             return
         parts = [
-            f"{'đã trừ rồi' if is_included else 'trừ'} {viet_whole(amount)} điểm "
+            f"{'đã trừ rồi' if is_already_deducted else 'trừ'} {viet_whole(amount)} điểm "
             f"theo «{paper.document.printed}»"
-            for paper, amount, is_included in cell.shares
+            for paper, amount, is_already_deducted in cell.shares
         ]
-        if change := cell.rest - cell.was:
+        if change := cell.before_deductions - cell.before:
             parts.append(f"điều chỉnh {'tăng' if change > 0 else 'giảm'} {viet_whole(abs(change))}")
         location = f"{self._name}, {cell.name}"
         self._form.read.append(f"{location}: {'; '.join(parts)}")
         total = sum((share.amount for share in cell.shares), NOTHING)
         says = f"{location}: các văn bản trừ {viet_whole(total)} điểm"
-        if cell.is_at_floor and total > max(cell.room, cell.cut):
+        if cell.is_at_floor and total > max(cell.unexplained_loss, cell.decrease):
             self._form.doubts.append(f"{says}, mà tiêu chí đã hết mức trừ")
-        elif 0 < cell.cut < total and change <= 0 and (change or cell.leaf.type != "penalty"):
+        elif 0 < cell.decrease < total and change <= 0 and (change or cell.leaf.type != "penalty"):
             self._form.doubts.append(
-                f"{says}, bảng chỉ giảm {viet_whole(cell.cut)}; sổ coi phần còn lại là đã trừ rồi"
+                f"{says}, bảng chỉ giảm {viet_whole(cell.decrease)}; "
+                f"sổ coi phần còn lại là đã trừ rồi"
             )
 
 
+def _already_deducted_indexes(
+    amounts: Sequence[Decimal], cut: Decimal, room: Decimal
+) -> tuple[int, ...]:
+    """Return which amounts the points already showed: the smallest sum that lets the rest fit.
+
+    If a criterion worth 10 goes from 8 to 7 (`cut` 1, `room` 3) for amounts 2 and 1, it is the 2.
+    """
+    total = sum(amounts, NOTHING)
+    subsets: dict[Decimal, tuple[int, ...]] = {NOTHING: ()}  # indexes, by the sum of their amounts
+    for index, amount in enumerate(amounts):
+        larger_subsets = {
+            subtotal + amount: (*indexes, index) for subtotal, indexes in subsets.items()
+        }
+        subsets = larger_subsets | subsets
+    if total > max(room, cut):  # the line is at its floor, so take what its earlier loss covers
+        earlier_loss = max(room - max(cut, NOTHING), NOTHING)
+        return subsets[max(subtotal for subtotal in subsets if subtotal <= earlier_loss)]
+    sufficient_sums = (subtotal for subtotal in subsets if total - subtotal <= cut)
+    return subsets[min(sufficient_sums, default=total)]
+
+
+def _is_likely_refund(
+    mention: CitedDocument, note_mentions: Sequence[CitedDocument], held_points: Decimal
+) -> bool:
+    """Return whether an increase probably gives back some of a reprimand's `held_points`."""
+    if mention.is_spared:
+        return True
+    if mention.amount:  # the amount that the reprimand still costs
+        return mention.amount < held_points
+    return not any(other.is_spared for other in note_mentions)
+
+
+def _is_likely_charge(
+    cell: NotedCell, mention: CitedDocument, paper: ReprimandTold | None, amount: Decimal | None
+) -> bool:
+    """Return whether a cell's adjustment is probably a deduction for a mentioned reprimand.
+
+    `amount` is what the note states, less what the reprimand has already deducted on this line.
+    """
+    if mention.is_spared:
+        return False
+    if _points_held(paper, cell):
+        return amount == cell.before - cell.before_deductions
+    if paper and paper.points_most and cell.has_shared_note:  # it was deducted on another line
+        return False
+    return bool(reprimand_kinds_in(cell.note) or paper or (amount and mention.may_reprimand))
+
+
 def _number(paper: ReprimandTold) -> list[str]:
-    """Return a paper's own number with its symbol, if it has one."""
+    """Return a list with a paper's own number and symbol; empty if it has none."""
     document = paper.document
     prefix = f"{document.number}/{document.symbol}; " if document.number and document.symbol else ""
     return numbers_cited(prefix + document.printed)[:1]

@@ -1,1 +1,1 @@
-"""The columns and SQL of each feed. `ledger.questions.reporting.feeds` runs the queries."""
+"""The columns and SQL of each change feed. `ledger.questions.reporting.feeds` runs them."""

@@ -1,9 +1,15 @@
 """The award feeds: `eligibility` (who qualifies for what) and `awards` (each award's progress).
 
 A feed is a table that other systems copy incrementally. Its SQL selects each row's key and
-`position`, the last event that may have changed the row (`moved` in subqueries; see
-`surroundings`). Its `fill` function computes the remaining columns from events. A verdict's
-"headline" is its conclusion, and its "grounds" are the reasons for it.
+`position`, the last event that may have changed the row. Most joins exist only to find that: each
+gives as `moved` the last change of one input, and the greatest wins. `{at}` prefixes a read model,
+so that it can be read live or at a past point; `placed`, `members`, `seasons` and `errors` come
+from `sql_fragments`. The `fill` function computes the remaining columns from events, and a row
+whose `present` column is null is a deletion.
+
+A verdict's "headline" is its conclusion, and its "grounds" are the reasons for it. "Conflicts"
+are grounds that must be checked first; `ground_mark` lists the streams that may have some. An
+"open" award is one that a unit can reach without being downgraded to it.
 """
 
 # ruff: noqa: S608 — our own text
@@ -18,31 +24,32 @@ from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.code_names import names_of
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
-from ledger.projections.eligibility import case, known_now, own_streams
-from ledger.projections.past import Stood
-from ledger.questions.awarding.award_register import (
-    LAPSED,
-    MENDED,
-    NO_LONGER_NOMINATED,
-    AwardStatus,
-    register_row,
+from ledger.projections.eligibility import (
+    KnownFacts,
+    build_unit_case,
+    load_known_facts,
+    unit_eligibility_streams,
 )
+from ledger.projections.past import TableSnapshot
+from ledger.questions.awarding.award_register import register_row
+from ledger.questions.awarding.award_views import LAPSED, MENDED, NO_LONGER_NOMINATED, AwardStatus
 from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
-from ledger.questions.awarding.obstacles import AGAINST
-from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.questions.awarding.obstacles import ADVERSE_EFFECTS
+from ledger.questions.reporting.feed_definitions import sql_fragments as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
     POSITION,
     SEASON,
     UNIT,
     FeedColumn,
-    Selected,
+    RawRow,
     day,
-    declare,
+    declare_feed,
     flag,
     key,
     points,
@@ -51,9 +58,9 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 from ledger.questions.reporting.feed_definitions.shared_columns import (
     DOCUMENT_NUMBER,
     LAYER_NAME,
-    OF_UNIT,
+    UNIT_COLUMNS,
     document_number,
-    name_of,
+    name_column,
     party_rating_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
@@ -63,7 +70,7 @@ from ledger.rulebook.eligibility import ANY_HEADLINES, HEADLINES, CaseVerdict, H
 from ledger.rulebook.placing import open_awards
 from ledger.rulebook.regulation import DEFAULT, Grantor, PartyLevel, Regulation, regulation
 
-_ON_UNITS = ("scorecard", "conduct", "matter", "party-rating", "grade")
+_UNIT_STREAM_KINDS = ("scorecard", "conduct", "matter", "party-rating", "grade")
 """The stream types whose events give a unit its first rows in the eligibility feed."""
 _GROUNDS = {
     "SCORE": "điểm", "PARTY_RATING": "xếp loại tổ chức đảng", "LIMITATION": "hạn chế",
@@ -92,32 +99,38 @@ def _further_awards(ledger: Ledger, cut: Cut | None) -> Iterator[tuple[str, str]
     """
     journal = ledger.journal
     histories = journal.below(Season.stream_prefix(), Guidance.stream_prefix(), until=cut)
-    for stream, history in (
-        (stream_id, events) for stream_id, events in histories.items() if Season.owns(stream_id)
-    ):
-        season, earlier_codes = stream.partition("/")[2], set[str]()
-        papers = (r.facts for r in histories.get(Guidance.stream_id(season), ()))
-        with_quota = {q.level for e in papers if type(e) is AnnualGuidanceIssued for q in e.quotas}
+    for stream, history in histories.items():
+        if not Season.owns(stream):
+            continue
+        season = Season.part(stream, "season")
+        with_quota = set[str]()
+        for guidance in histories.get(Guidance.stream_id(season), ()):
+            if type(guidance.facts) is AnnualGuidanceIssued:
+                with_quota.update(quota.level for quota in guidance.facts.quotas)
+        # Replay the season event by event, to see which awards each event removed.
+        earlier_codes = set[str]()
         for count, recorded in enumerate(history, start=1):
             adoptions = Season.folded(stream, history[:count]).regulations
-            rules = [ledger.regulations.by_id(adoption.regulation) for adoption in adoptions] or [
-                regulation()
-            ]
-            open_codes = {award.code for version in rules for award in open_awards(version)}
-            at_event = Cut(recorded.position)
-            lost_codes, earlier_codes = earlier_codes - open_codes, open_codes
+            regulations = [ledger.regulations.by_id(adoption.regulation) for adoption in adoptions]
+            regulations = regulations or [regulation()]  # the default, if none was adopted
+            open_codes = {award.code for rules in regulations for award in open_awards(rules)}
             if with_quota - open_codes:
-                quota_codes = {
-                    award.code for version in rules for award in open_awards(version, with_quota)
-                } - open_codes
-                yield from ((season, code) for code in quota_codes)
-            if lost_codes and any(
-                journal.streams(f"{kind}/{season}/", at_event) for kind in _ON_UNITS
-            ):
+                codes_with_quotas = {
+                    award.code for rules in regulations for award in open_awards(rules, with_quota)
+                }
+                yield from ((season, code) for code in codes_with_quotas - open_codes)
+            lost_codes = earlier_codes - open_codes
+            if lost_codes and _has_unit_rows(ledger, season, Cut(recorded.position)):
                 yield from ((season, code) for code in lost_codes)
+            earlier_codes = open_codes
 
 
-def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
+def _has_unit_rows(ledger: Ledger, season: str, cut: Cut) -> bool:
+    """Return whether any unit had rows in the season's eligibility feed by `cut`."""
+    return any(ledger.journal.streams(f"{kind}/{season}/", cut) for kind in _UNIT_STREAM_KINDS)
+
+
+def regulation_params(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
     """Return the SQL parameters that describe the regulations to the feeds' queries.
 
     `capped` lists the regulations that rank by totals capped to the scale. The parallel arrays
@@ -138,7 +151,7 @@ def of_regulations(ledger: Ledger, cut: Cut | None) -> dict[str, Any]:
 
 
 def _add_verdicts(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[RawRow], source: TableSnapshot
 ) -> None:
     """Compute the eligibility verdict of each row's unit and award, and add it to the row.
 
@@ -147,50 +160,64 @@ def _add_verdicts(
     units: dict[str, set[str]] = {}
     for row in rows:
         units.setdefault(row["season"], set()).add(row["unit"])
-    columns_by_key: dict[tuple[str, str, str], Selected] = {}
+    columns_by_key: dict[tuple[str, str, str], RawRow] = {}
     reckoning = reckoning_on(ledger, connection, source)
     requested_codes = {row["requested"] for row in rows}
     for season, unit_codes in units.items():
         if source.params["damaged"]:  # the stored facts of a damaged stream are missing or in doubt
             reckoning.below(PartyRating.stream_prefix(season))
             reckoning.histories(
-                [stream for unit in unit_codes for stream in own_streams(season, unit)]
+                [stream for unit in unit_codes for stream in unit_eligibility_streams(season, unit)]
             )
-        for unit, unit_facts in known_now(
+        facts_by_unit = load_known_facts(
             connection, season, sorted(unit_codes), source
-        ).known.items():
-            unit_case = case(unit_facts, reckoning.valid_on)
-            conflicts = ground_conflicts(lambda: reckoning, season, unit, unit_facts)
-            grounds = UnitGrounds(unit_case.facts, ledger.regulations.by_id(unit_case.regulation))
-            needs_paper = any(
-                award.at_discretion and award.code in requested_codes
-                for award in grounds.rules.awards
-            )
-            quotas = reckoning.state(Guidance, season).quotas if needs_paper else {}
-            for award_code in (
-                award.code for award in open_awards(grounds.rules, {c for _, c in quotas})
-            ):
-                verdict = grounds.verdict(award_code)
-                is_lower = verdict.headline == "ELIGIBLE" and not verdict.requested_met
-                columns_by_key[season, unit, award_code] = {
-                    "headline": "LOWER_ONLY" if is_lower else verdict.headline,
-                    "award": verdict.award, "merit": verdict.merit,
-                    "requested_met": verdict.requested_met, "provisional": verdict.provisional,
-                    "points": unit_case.facts.points, "layer": unit_case.layer,
-                    "party_rating": unit_case.facts.party_rating, "regulation": verdict.regulation,
-                    "rules": unit_case.regulation, "by_points": grounds.by_points(award_code),
-                    "grounds": _grounds(verdict, AGAINST), "awaits": _grounds(verdict, {"PENDING"}),
-                    "conflicts": "; ".join(
-                        sorted({conflict.code for conflict in conflicts})
-                    ) or None,
-                    "conflicts_says": ". ".join(conflict.says for conflict in conflicts) or None,
-                }  # fmt: skip
+        ).facts_by_unit
+        for unit, unit_facts in facts_by_unit.items():
+            verdicts = _unit_verdicts(ledger, reckoning, season, unit, unit_facts, requested_codes)
+            for award_code, columns in verdicts:
+                columns_by_key[season, unit, award_code] = columns
     for row in rows:
         row.update(
             columns_by_key.get((row["season"], row["unit"], row["requested"]), {"headline": None})
         )
-        if row["left_on"] and row["headline"]:
+        if row["left_on"] and row["headline"]:  # a unit that left its cluster can get no award
             row.update(headline="LEFT", award=None, merit=None, requested_met=False)
+
+
+def _unit_verdicts(
+    ledger: Ledger,
+    reckoning: Reckoning,
+    season: str,
+    unit: str,
+    unit_facts: KnownFacts,
+    requested_codes: Container[str],
+) -> Iterator[tuple[str, RawRow]]:
+    """Yield (award code, verdict columns) for each award that is open to a unit."""
+    unit_case = build_unit_case(unit_facts, reckoning.valid_on)
+    conflicts = ground_conflicts(lambda: reckoning, season, unit, unit_facts)
+    grounds = UnitGrounds(unit_case.facts, ledger.regulations.by_id(unit_case.regulation))
+    # A discretionary award is open only with a quota; read the quotas only if a row needs them.
+    needs_quotas = any(
+        award.at_discretion and award.code in requested_codes for award in grounds.rules.awards
+    )
+    quotas = reckoning.state(Guidance, season).quotas if needs_quotas else {}
+    with_quota = {award_code for _, award_code in quotas}
+    conflict_codes = sorted({conflict.code for conflict in conflicts})
+    for award in open_awards(grounds.rules, with_quota):
+        verdict = grounds.verdict(award.code)
+        is_lower_only = verdict.headline == "ELIGIBLE" and not verdict.requested_met
+        yield award.code, {
+            "headline": "LOWER_ONLY" if is_lower_only else verdict.headline,
+            "award": verdict.award, "merit": verdict.merit,
+            "requested_met": verdict.requested_met, "provisional": verdict.provisional,
+            "points": unit_case.facts.points, "layer": unit_case.layer,
+            "party_rating": unit_case.facts.party_rating, "regulation": verdict.regulation,
+            "rules": unit_case.regulation, "by_points": grounds.by_points(award.code),
+            "grounds": _grounds(verdict, ADVERSE_EFFECTS),
+            "awaits": _grounds(verdict, {"PENDING"}),
+            "conflicts": "; ".join(conflict_codes) or None,
+            "conflicts_says": ". ".join(conflict.says for conflict in conflicts) or None,
+        }  # fmt: skip
 
 
 def _grounds(verdict: CaseVerdict, effects: Container[str]) -> str | None:
@@ -203,7 +230,7 @@ def _ground_names(_: Regulation, codes: str) -> str:
 
 
 def _add_progress(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[RawRow], source: TableSnapshot
 ) -> None:
     """Add computed columns to rows of the awards feed: rule violations, dropped, still waiting."""
     reckoning = reckoning_on(ledger, connection, source)
@@ -218,7 +245,7 @@ def _add_progress(
         )
         row["faults"] = "; ".join(fault.code for fault in faults) or None
         row["faults_says"] = ". ".join(fault.says for fault in faults) or None
-        row["not_recorded"] = "; ".join(award.unrecorded if award else ()) or None
+        row["not_recorded"] = "; ".join(award.unrecorded_steps if award else ()) or None
         if award and award.verdict_then and row["contradicts"]:  # unless it was lowered twice
             row["contradicts"] = award.verdict_then.against_rules
         row["waiting"] = not drop_reason and row["status"] not in _NOT_WAITING
@@ -233,7 +260,7 @@ def _authority(rules: Regulation, code: Any) -> str:  # noqa: ANN401 — a code 
     return rules.grantor_name(code)
 
 
-_HEADLINE_NAME = name_of("headline", "Tên kết luận", _headline)
+_HEADLINE_NAME = name_column("headline", "Tên kết luận", _headline)
 _CITING = " union all ".join(
     f"""select {season}, {unit}, notification_id from {sql.events_of(kind)}
       and notification_id > (select min(notification_id) from {sql.events_of("paper")})"""
@@ -248,7 +275,7 @@ _CITING = " union all ".join(
 
 It selects only events after the first entry in the register of documents.
 """
-_MARKED = f"""marked as materialized (
+_CONFLICT_CHANGES_SQL = f"""marked as materialized (
     select season, unit, max(position) as moved from (
       select season, unit, position from {{at}}ground_mark
       union all select f.season, m.unit, f.position from {{at}}ground_mark m
@@ -265,7 +292,7 @@ _MARKED = f"""marked as materialized (
 An empty season or unit means all seasons or units.
 """
 
-ELIGIBILITY = declare(
+ELIGIBILITY = declare_feed(
     "Điều kiện khen thưởng",
     "Kết luận về một đơn vị đối với một hình thức khen thưởng có thể đề nghị, "
     "chưa xét chỉ tiêu của cụm, khối. Mỗi đơn vị có nhiều dòng: hãy chọn một requested, hoặc đếm "
@@ -287,23 +314,23 @@ ELIGIBILITY = declare(
     text("party_rating", "Mã mức xếp loại của tổ chức đảng", PartyLevel),
     text("regulation", "Mã quy định được áp dụng"),
     POSITION,
-    *OF_UNIT,
-    name_of("requested", "Tên hình thức khen thưởng được xét", Regulation.award_name),
+    *UNIT_COLUMNS,
+    name_column("requested", "Tên hình thức khen thưởng được xét", Regulation.award_name),
     _HEADLINE_NAME,
-    name_of("award", "Tên hình thức khen thưởng có thể nhận", Regulation.award_name),
-    name_of("merit", "Tên hình thức khen thưởng theo thành tích", Regulation.award_name),
+    name_column("award", "Tên hình thức khen thưởng có thể nhận", Regulation.award_name),
+    name_column("merit", "Tên hình thức khen thưởng theo thành tích", Regulation.award_name),
     LAYER_NAME,
-    name_of("party_rating", "Tên mức xếp loại của tổ chức đảng", party_rating_name),
-    name_of("regulation", "Tên quy định", lambda rules, _: rules.title),
+    name_column("party_rating", "Tên mức xếp loại của tổ chức đảng", party_rating_name),
+    name_column("regulation", "Tên quy định", lambda rules, _: rules.title),
     text("by_points", "Mã hình thức đạt được nếu chỉ xét điểm, không cao hơn hình thức được xét"),
-    name_of("by_points", "Tên hình thức đạt được nếu chỉ xét điểm", Regulation.award_name),
+    name_column("by_points", "Tên hình thức đạt được nếu chỉ xét điểm", Regulation.award_name),
     text(
         "grounds",
         "Mã mọi điều cản hình thức được xét, cách nhau bằng dấu chấm phẩy",
         _GROUNDS,
         several=True,
     ),
-    name_of("grounds", "Tên những điều đó", _ground_names),
+    name_column("grounds", "Tên những điều đó", _ground_names),
     text("awaits", "Mã những điều còn chờ thông tin, viết như grounds", _GROUNDS, several=True),
     text(
         "conflicts",
@@ -315,12 +342,15 @@ ELIGIBILITY = declare(
     day("left_on", "Ngày cuối ở cụm, khối, nếu đơn vị rời đi trong năm"),
     DELETED,
     present="headline",
-    # Awards of the season's earlier regulations remain as deleted rows.
-    select=f"""{sql.PLACED}, {_MARKED}
+    # A row is a unit with data (`x`) and an award that it can request (`r`).
+    # Awards of the season's earlier regulations remain as deleted rows. `n` is the season's own
+    # facts. Conflicts may change for the unit in this season (`own`) or in all (`always`), or for
+    # all units (`shared`). `guided` is the last guidance event, which may have set a quota.
+    select=f"""{sql.PLACED}, {_CONFLICT_CHANGES_SQL}
       select x.season, x.unit, r.requested,
         greatest(x.moved, n.position, p.moved, own.moved, always.moved, shared.moved,
           guided.moved) as position,
-        {sql.OF_UNIT}, gone.left_on
+        {sql.UNIT_COLUMNS_SQL}, gone.left_on
       from (
         select season, unit, max(position) as moved from (
           select season, unit, position from {{at}}score
@@ -352,11 +382,11 @@ ELIGIBILITY = declare(
         join (select originator_id, notification_id from {sql.events_of("guidance")}) g
           on originator_id = 'guidance/' || season group by 1, 2
       ) guided on guided.season = x.season and guided.requested = r.requested
-      left join placed p on p.season = x.season and p.unit = x.unit where {sql.WANTED}""",
+      left join placed p on p.season = x.season and p.unit = x.unit where {sql.CLUSTER_FILTER}""",
     fill=_add_verdicts,
 )._replace(across_seasons=("conduct", "matter", "paper", "reprimand"))
 
-AWARDS = declare(
+AWARDS = declare_feed(
     "Khen thưởng",
     "Một hình thức khen thưởng của một đơn vị trong một năm, từ đề nghị đến quyết định.",
     SEASON,
@@ -392,13 +422,13 @@ AWARDS = declare(
     day("returned_on", "Ngày trả lại hồ sơ"),
     POSITION,
     points("points_now", "Tổng điểm hiện hành của đơn vị"),
-    *OF_UNIT,
-    name_of("level", "Tên hình thức khen thưởng", Regulation.award_name),
-    name_of("status", "Tên tình trạng"),
-    name_of("authority", "Tên cấp quyết định", _authority),
+    *UNIT_COLUMNS,
+    name_column("level", "Tên hình thức khen thưởng", Regulation.award_name),
+    name_column("status", "Tên tình trạng"),
+    name_column("authority", "Tên cấp quyết định", _authority),
     _HEADLINE_NAME,
-    name_of("merited", "Tên hình thức khen thưởng có thể nhận", Regulation.award_name),
-    name_of("file", "Tên tình trạng hồ sơ"),
+    name_column("merited", "Tên hình thức khen thưởng có thể nhận", Regulation.award_name),
+    name_column("file", "Tên tình trạng hồ sơ"),
     DOCUMENT_NUMBER,
     flag("waiting", "Đang xét: chưa tặng, chưa bị từ chối, hủy, thay hay dừng lại"),
     flag("dropped", "Đã suy tôn nhưng dừng lại; status vẫn là NOMINATED"),
@@ -448,11 +478,11 @@ AWARDS = declare(
         standards_met, published_from, published_to, file, file_on, file_late, returned_on,
         greatest(a.position, s.position, p.moved, r.moved, t.moved,
           case when ballot_met is not null then c.moved end) as position,
-        s.figure as points_now, {sql.OF_UNIT}
+        s.figure as points_now, {sql.UNIT_COLUMNS_SQL}
       from {{at}}award a left join {{at}}score s on s.season = a.season and s.unit = a.unit
       left join placed p on p.season = a.season and p.unit = a.unit
       left join rivals r on r.season = a.season and r.cluster = p.cluster
       left join steps t on t.season = a.season left join counts c on c.season = a.season
-      where {sql.in_season("a")} and {sql.WANTED}""",
+      where {sql.in_season("a")} and {sql.CLUSTER_FILTER}""",
     fill=_add_progress,
 )

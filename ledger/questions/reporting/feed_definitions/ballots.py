@@ -1,4 +1,13 @@
-"""The feed `ballots`: every count on an award or a disagreement, repeated ones too."""
+"""The feed `ballots`: every vote count on an award or a dispute, repeated votes too.
+
+A feed is a table whose changes clients follow by position. The SQL finds the voting events in the
+award and dispute streams; `_add_counts` then reads the counts from those events. A row without
+`members` counts as deleted.
+
+In the SQL, `placed` has each unit's cluster, `objected` the objections to events, and `errors` the
+voidings in each stream. Their column `moved` is the position of their last change, so a row's
+`position` rises whenever any of them changes. `head` is the last position to read.
+"""
 
 # ruff: noqa: S608 — our own text
 
@@ -11,16 +20,16 @@ from ledger.aggregates.dispute import CouncilBallotRecorded, CouncilDecisionIssu
 from ledger.aggregates.meeting import Meeting
 from ledger.kernel.events import standing
 from ledger.ledger import Ledger
-from ledger.projections.past import Stood
-from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.projections.past import TableSnapshot
+from ledger.questions.reporting.feed_definitions import sql_fragments as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
     POSITION,
     SEASON,
     FeedColumn,
-    Selected,
+    RawRow,
     day,
-    declare,
+    declare_feed,
     flag,
     number,
     text,
@@ -28,9 +37,9 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 from ledger.questions.reporting.feed_definitions.shared_columns import (
     DOCUMENT_NUMBER,
     OBJECTED_BY,
-    OF_UNIT,
+    UNIT_COLUMNS,
     document_number,
-    name_of,
+    name_column,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
 from ledger.rulebook.regulation import Regulation
@@ -41,23 +50,26 @@ _TOPICS = tuple(
 
 
 def _add_counts(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
+    ledger: Ledger, connection: Connection[Any], rows: list[RawRow], source: TableSnapshot
 ) -> None:
     """Add each event's vote count; a void event, or a decision without a count, has none."""
     streams = [*{row["stream"] for row in rows}]
     histories = reckoning_on(ledger, connection, source).histories(streams, undated=True)
-    valid = {r.position: r for history in histories.values() for r in standing(history)}
+    valid_events = {  # `standing` leaves out the voided events
+        event.position: event for history in histories.values() for event in standing(history)
+    }
     for row in rows:
-        row.update(members=None, level=None, present=None)
-        if not (recorded := valid.get(row["event"])):
+        row.update(members=None, level=None, present=None)  # a deletion, unless a count is found
+        if not (recorded := valid_events.get(row["event"])):
             continue
-        if isinstance(facts := recorded.facts, AwardBallotRecorded):
-            row.update(vars(facts))
-        elif count := facts.ballot:
+        facts = recorded.facts
+        if isinstance(facts, AwardBallotRecorded):
+            row.update(vars(facts))  # this event's fields are named like the feed's columns
+        elif count := facts.ballot:  # the council's vote on a dispute; needs over half its members
             row.update(
                 voters="COUNCIL", members=count.members, in_writing=count.in_writing,
                 in_favour=count.votes_for, against=count.votes_against, blank=count.abstained,
-                needed=count.members // 2 + 1, met=count.carried,
+                needed=count.members // 2 + 1, met=count.has_passed,
             )  # fmt: skip
         row.update(
             day=recorded.on, meeting=facts.meeting and Meeting.part(facts.meeting, "meeting")
@@ -65,7 +77,7 @@ def _add_counts(
         row["document_number"] = facts.document and document_number(facts.document.printed)
 
 
-BALLOTS = declare(
+BALLOTS = declare_feed(
     "Bỏ phiếu",
     "Một lần bỏ phiếu về khen thưởng của một đơn vị, hoặc về một ý kiến. Bỏ phiếu lại thì thêm "
     "dòng. Thiếu người dự, sai số thành viên: xem luồng findings.",
@@ -73,10 +85,10 @@ BALLOTS = declare(
     FeedColumn("event", "integer", "Số thứ tự của sự kiện trong sổ", key=True),
     text("unit", "Mã đơn vị được xét, hoặc đơn vị nêu ý kiến"),
     text("level", "Mã hình thức khen thưởng; trống nếu biểu quyết về ý kiến"),
-    name_of("level", "Tên hình thức khen thưởng", Regulation.award_name),
+    name_column("level", "Tên hình thức khen thưởng", Regulation.award_name),
     text("dispute", "Mã ý kiến"),
     text("voters", "Mã nơi bỏ phiếu", Voters),
-    name_of("voters", "Tên nơi bỏ phiếu"),
+    name_column("voters", "Tên nơi bỏ phiếu"),
     day("day", "Ngày có hiệu lực"),
     text("meeting", "Mã cuộc họp"),
     number("members", "Tổng số thành viên, như đã ghi"),
@@ -88,13 +100,15 @@ BALLOTS = declare(
     number("needed", "Số phiếu đồng ý cần có"),
     flag("met", "Đủ số phiếu đồng ý, chưa xét số dự họp"),
     DOCUMENT_NUMBER,
-    *OF_UNIT,
+    *UNIT_COLUMNS,
     POSITION,
     OBJECTED_BY,
     DELETED,
     present="members",
+    # `s` is an award or dispute stream, `v` a vote in it, and `o` the objectors to that vote, found
+    # by its sort position. A voided dispute has lost its unit, so it bypasses the cluster filter.
     select=f"""{sql.PLACED}, {sql.OBJECTED}
-      select s.*, v.notification_id as event, {sql.OF_UNIT},
+      select s.*, v.notification_id as event, {sql.UNIT_COLUMNS_SQL},
         greatest(v.notification_id, e.moved, p.moved, o.moved) as position, o.objected_by
       from (
         select season, unit, null as dispute, 'award/' || season || '/' || unit as stream
@@ -107,6 +121,6 @@ BALLOTS = declare(
         v.notification_id)
       left join errors e on e.stream = s.stream
       where {sql.in_season("s")} and v.notification_id <= %(head)s
-        and ({sql.WANTED} or s.dispute is not null and e.moved is not null)""",
+        and ({sql.CLUSTER_FILTER} or s.dispute is not null and e.moved is not null)""",
     fill=_add_counts,
 )

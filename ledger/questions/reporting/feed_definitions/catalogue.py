@@ -5,9 +5,12 @@ from ledger.questions.reporting.feed_definitions.ballots import BALLOTS
 from ledger.questions.reporting.feed_definitions.changes import CHANGES
 from ledger.questions.reporting.feed_definitions.complaints import COMPLAINTS
 from ledger.questions.reporting.feed_definitions.declaration import Feed
+from ledger.questions.reporting.feed_definitions.disputes_and_reprimands import (
+    DISAGREEMENTS,
+    REPRIMANDS,
+)
 from ledger.questions.reporting.feed_definitions.facts import FACTS
-from ledger.questions.reporting.feed_definitions.lists import CLUSTERS, CRITERIA, UNITS
-from ledger.questions.reporting.feed_definitions.objections import DISAGREEMENTS, REPRIMANDS
+from ledger.questions.reporting.feed_definitions.reference_lists import CLUSTERS, CRITERIA, UNITS
 from ledger.questions.reporting.feed_definitions.scoring import SCORES, STANDINGS
 
 FEEDS: dict[str, Feed] = {

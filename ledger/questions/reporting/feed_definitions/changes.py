@@ -1,8 +1,12 @@
 """The feed `changes`: one row for each change to the points of a criterion on a scorecard.
 
-The read model of events gives the criteria that an event set; the points are read from the journal.
-A first self-score changes nothing and has no rows. An error declaration re-emits all rows of its
-scorecard, because it can remove a change, restore one, or move one to another layer.
+A feed lists the rows that changed after a position, so that clients can keep a copy. The SQL at the
+end finds each (event, criterion) in the read model of events; `_add_changes` then reads the points
+from the journal. A reprimand is a document that costs a unit points; a row shows its share.
+
+A unit's first self-score changes nothing and has no rows. An error declaration (which voids an
+event) re-emits all rows of its scorecard, because it can remove a change, restore one, or move one
+to another layer of scoring (self-score, review, agreed, council).
 """
 
 # ruff: noqa: S608 — our own text
@@ -10,7 +14,7 @@ scorecard, because it can remove a change, restore one, or move one to another l
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
-from itertools import groupby, pairwise
+from itertools import groupby
 from typing import Any
 
 from psycopg import Connection
@@ -24,13 +28,13 @@ from ledger.aggregates.scorecard import (
     SelfScoreSubmitted,
 )
 from ledger.aggregates.scorecard.movements import (
-    SETTING_TOPICS,
+    POINT_SETTING_TOPICS,
     LineMovement,
-    is_early,
-    lines_set,
+    is_early_decision,
+    line_movements,
     movements,
 )
-from ledger.aggregates.scorecard.statement import statement
+from ledger.aggregates.scorecard.statement import Posting, statement
 from ledger.aggregates.season import Season
 from ledger.journal.event_rows import COLUMNS
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -38,45 +42,48 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
-from ledger.projections.past import Stood
+from ledger.projections.past import TableSnapshot
 from ledger.projections.versions import FactVersions
-from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.questions.reporting.feed_definitions import sql_fragments as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
     POSITION,
     SEASON,
     UNIT,
     FeedColumn,
-    Selected,
+    RawRow,
     day,
-    declare,
+    declare_feed,
     key,
     points,
     text,
 )
 from ledger.questions.reporting.feed_definitions.shared_columns import (
+    AUTHOR_COLUMNS,
+    CRITERIA_SET_COLUMNS,
     CRITERION_NAME,
     LAYER_NAME,
     OBJECTED_BY,
-    OF_AUTHOR,
-    OF_SET,
-    OF_UNIT,
-    criterion_name,
+    UNIT_COLUMNS,
+    criterion_name_sql,
     document_number,
-    name_of,
+    name_column,
     role_name,
 )
 from ledger.questions.reporting.feed_definitions.snapshot import reckoning_on
-from ledger.questions.scoring.reprimand_states import Listed, accounts_on, listed_papers
-from ledger.rulebook.scale import NOTHING
+from ledger.questions.scoring.reprimand_states import Listed, accounts_on, listed_reprimands
+from ledger.rulebook.scale import ZERO_POINTS
 
 _SUBMITTED = SelfScoreSubmitted.topic
-_BY_HISTORY = {ReprimandApplied.topic, ReprimandReversed.topic}
+_HISTORY_DEPENDENT_TOPICS = {ReprimandApplied.topic, ReprimandReversed.topic}
 """The events whose changes depend on all earlier ones."""
-_EARLY = f"""
+_EARLY_DECISIONS_SQL = f"""
   select originator_id from ledger.events where originator_id = any(%s)
     and topic = '{CouncilScoreDetermined.topic}' and position('"early":true' in state) > 0"""
-"""SQL for those given scorecards on which an early council decision may hide later changes."""
+"""SQL that selects the given scorecards on which the council decided before the cluster finished.
+
+Such an "early" decision may override later changes.
+"""
 _STORED = f"""
   select {COLUMNS} from ledger.events where notification_id = any(%s)
   union all select e.* from unnest(%s::text[], %s::int8[]) w (stream, first), lateral (
@@ -90,7 +97,7 @@ _STORED = f"""
 
 Each history starts at the last self-score before that position, which resets the scorecard.
 """
-_TOPICS = ", ".join(f"'{topic}'" for topic in SETTING_TOPICS)
+_TOPICS = ", ".join(f"'{topic}'" for topic in POINT_SETTING_TOPICS)
 _CARD = "'scorecard/' || p.season || '/' || p.unit"
 
 Change = tuple[AnyRecorded, LineMovement, Decimal]
@@ -109,60 +116,59 @@ def _changes(history: Sequence[AnyRecorded]) -> Iterator[Change]:
     A resubmitted self-score yields only the criteria whose points differ from the previous one.
     """
     self_points: dict[str, Decimal] = {}
-    early_criteria = set[str]()
+    early_criteria = set[str]()  # already decided by the council; a self-score leaves them alone
+    # As in a bank statement: one posting per change, and REMAINDER postings for any gaps. A
+    # self-score is one posting without a criterion, so it is compared with `self_points` below.
     postings = [*statement(history)]
-    # A change keeps its row even if the self-score that introduced its criterion was voided.
-    posted_keys = {(row.event.position, row.criterion) for row in postings}
-    if len(valid := standing(history)) < len(history):
-        for event, movements_made in movements(history[0].stream, valid):
-            unposted_moves = (
-                move
-                for move in movements_made
-                if (event.position, move.criterion) not in posted_keys
-            )
-            yield from (
-                (event, move, NOTHING) for move in unposted_moves if event.topic != _SUBMITTED
-            )
-    for (_, code), (*rows,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
-        act = next(row for row in rows if row.kind != "REMAINDER")
-        if code:
-            move = LineMovement(act.layer, code, None if act.is_first else act.before, act.after)
-            yield act.event, move, sum((row.amount for row in rows if row is not act), NOTHING)
-            self_points |= {code: act.after} if act.layer == "SELF" else {}
-            early_criteria |= {code} if is_early(act.event.facts) else set()
+    yield from _unposted_changes(history, postings)
+    for (_, criterion), (*group,) in groupby(postings, lambda p: (p.event.position, p.criterion)):
+        main_posting = next(posting for posting in group if posting.kind != "REMAINDER")
+        event = main_posting.event
+        if not criterion:
+            moves = line_movements(event.facts)
+            for move in moves:
+                before = self_points.get(move.criterion)
+                is_changed = self_points and before != move.after  # never in the first self-score
+                if is_changed and move.criterion not in early_criteria:
+                    yield event, move._replace(before=before), ZERO_POINTS
+            self_points = {move.criterion: move.after for move in moves}
             continue
-        moves = lines_set(act.event.facts)
-        for move in (move for move in moves if move.criterion not in early_criteria):
-            if self_points and (before := self_points.get(move.criterion)) != move.after:
-                yield act.event, move._replace(before=before), NOTHING
-        self_points = {move.criterion: move.after for move in moves}
+        before = None if main_posting.is_first else main_posting.before
+        move = LineMovement(main_posting.layer, criterion, before, main_posting.after)
+        gaps = (posting.amount for posting in group if posting is not main_posting)
+        yield event, move, sum(gaps, ZERO_POINTS)
+        if main_posting.layer == "SELF":
+            self_points[criterion] = main_posting.after
+        if is_early_decision(event.facts):
+            early_criteria.add(criterion)
 
 
-def _add_changes(
-    ledger: Ledger, connection: Connection[Any], rows: list[Selected], source: Stood
-) -> None:
-    """Add the points, author and documents from the journal to rows of the `changes` feed.
+def _unposted_changes(history: Sequence[AnyRecorded], postings: list[Posting]) -> Iterator[Change]:
+    """Yield the valid changes that a voided self-score left without a posting."""
+    valid = standing(history)
+    if len(valid) >= len(history):
+        return
+    posted_keys = {(row.event.position, row.criterion) for row in postings}
+    for event, moves in movements(history[0].stream, valid):
+        for move in moves:
+            if event.topic != _SUBMITTED and (event.position, move.criterion) not in posted_keys:
+                yield event, move, ZERO_POINTS
+
+
+def _load_changes(
+    ledger: Ledger,
+    connection: Connection[Any],
+    rows: list[RawRow],
+    reprimand_streams: set[str],
+    head: int,
+) -> tuple[list[Change], dict[str, list[AnyRecorded]]]:
+    """Return the changes behind `rows`, and the scorecard histories that were read for them.
 
     Only the part of a scorecard's history that its rows depend on is read.
     """
-    reprimand_streams = {
-        row["stream"] for row in rows if row["reprimanded"] or row["topic"] in _BY_HISTORY
-    }
-    full_streams = reprimand_streams | {row["stream"] for row in rows if row["corrected"]}
-    others = [*{row["stream"] for row in rows} - full_streams]
-    full_streams |= {stream for (stream,) in connection.execute(_EARLY, [others], prepare=False)}
-    resent_streams = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - full_streams
-    first_positions = dict.fromkeys(full_streams, 0)
-    for row in (row for row in rows if row["stream"] in resent_streams):
-        event: int = row["event"]
-        first_positions[row["stream"]] = min(event, first_positions.get(row["stream"], event))
+    first_positions = _history_starts(connection, rows, reprimand_streams)
     single_events = {row["event"] for row in rows if row["stream"] not in first_positions}
-    params = (
-        [*single_events],
-        [*first_positions],
-        [*first_positions.values()],
-        source.params["head"],
-    )
+    params = [*single_events], [*first_positions], [*first_positions.values()], head
     stored_rows = connection.execute(_STORED, params, binary=True, prepare=False).fetchall()
     loaded_events = ledger.checked.events(connection, stored_rows)
     ledger.checked.expect_undeleted(connection, [*{row["stream"] for row in rows}])
@@ -172,11 +178,45 @@ def _add_changes(
     histories: dict[str, list[AnyRecorded]] = {stream: [] for stream in first_positions}
     for recorded in loaded_events:
         if recorded.position in single_events:
-            changes += [(recorded, move, NOTHING) for move in lines_set(recorded.facts)]
+            changes += [(recorded, move, ZERO_POINTS) for move in line_movements(recorded.facts)]
         else:
             histories[recorded.stream].append(recorded)
     for history in histories.values():
         changes += _changes(history)
+    return changes, histories
+
+
+def _history_starts(
+    connection: Connection[Any], rows: list[RawRow], reprimand_streams: set[str]
+) -> dict[str, int]:
+    """Map each scorecard whose rows depend on earlier events to the first position that matters."""
+    # A reprimand, a voiding (`corrected`) or an early decision calls for the whole history.
+    full_streams = reprimand_streams | {row["stream"] for row in rows if row["corrected"]}
+    others = [*{row["stream"] for row in rows} - full_streams]
+    full_streams |= {
+        stream for (stream,) in connection.execute(_EARLY_DECISIONS_SQL, [others], prepare=False)
+    }
+    first_positions = dict.fromkeys(full_streams, 0)
+    # A resubmitted self-score is compared with the previous one, so start at the earliest row.
+    resent_streams = {row["stream"] for row in rows if row["topic"] == _SUBMITTED} - full_streams
+    for row in rows:
+        if (stream := row["stream"]) in resent_streams:
+            position: int = row["event"]
+            first_positions[stream] = min(position, first_positions.get(stream, position))
+    return first_positions
+
+
+def _add_changes(
+    ledger: Ledger, connection: Connection[Any], rows: list[RawRow], source: TableSnapshot
+) -> None:
+    """Add the points, author and documents from the journal to rows of the `changes` feed."""
+    reprimand_streams = {
+        row["stream"]
+        for row in rows
+        if row["reprimanded"] or row["topic"] in _HISTORY_DEPENDENT_TOPICS
+    }
+    head = source.params["head"]
+    changes, histories = _load_changes(ledger, connection, rows, reprimand_streams, head)
     moves = {
         (recorded.position, move.criterion): (move, remainder)
         for recorded, move, remainder in changes
@@ -192,7 +232,7 @@ def _add_changes(
     for stream in reprimand_streams:
         shares |= _shares(reckoning, histories[stream])
     for row in rows:
-        move, remainder = moves.get((row["event"], row["criterion"]), (None, NOTHING))
+        move, remainder = moves.get((row["event"], row["criterion"]), (None, ZERO_POINTS))
         row["to_points"] = move and move.after
         if move:
             before = None if move.before is None else move.before - remainder
@@ -200,24 +240,33 @@ def _add_changes(
             row["difference"] = None if before is None else move.after - before
             row["amount"] = None if move.before is None else move.after - move.before
             row.update(remainder=remainder, reprimand_amount=None, other_reprimands=None)
-            name_author(row)
+            set_author_name(row)
             if row["topic"] != _SUBMITTED:  # else it would depend on what other rows are read
-                _name_reprimands(row, shares.get((row["event"], row["criterion"]), {}))
+                _set_reprimand_columns(row, shares.get((row["event"], row["criterion"]), {}))
 
 
 def _shares(reckoning: Reckoning, history: Sequence[AnyRecorded]) -> dict[tuple[int, str], Shares]:
     """Return each reprimand's deduction or refund on a scorecard, by (position, criterion)."""
     card = Scorecard.folded(history[0].stream, history)
-    season = card.code(1)
+    season = Scorecard.part(card.stream, "season")
     shares = defaultdict[tuple[int, str], Shares](dict)
-    papers = _reprimands(reckoning, season).get(card.code(2), [])
-    places = {p.on(season): (p.view.batch, p.view.code) for p in papers if not p.view.duplicate_of}
-    for ground, account in accounts_on(card, papers).items():
-        batch, code = places.get(ground) or ground.places[0]
-        for criterion, course in account.course.items():
-            for (_, loss_before), (position, loss) in pairwise([(0, NOTHING), *course.items()]):
+    reprimands = _reprimands(reckoning, season).get(card.unit, [])
+    # A document may be listed several times; prefer the listing that is not a duplicate.
+    original_listings = {
+        reprimand.account_key(season): (reprimand.view.batch, reprimand.view.code)
+        for reprimand in reprimands
+        if not reprimand.view.duplicate_of
+    }
+    # An account has one document's running loss of points, by criterion and event position.
+    for account_key, account in accounts_on(card, reprimands).items():
+        batch, code = original_listings.get(account_key) or account_key.places[0]
+        batch_code = batch.rpartition("/")[2]
+        for criterion, loss_by_position in account.loss_history.items():
+            loss_before = ZERO_POINTS
+            for position, loss in loss_by_position.items():
                 if loss != loss_before:
-                    shares[position, criterion][batch.rpartition("/")[2], code] = loss_before - loss
+                    shares[position, criterion][batch_code, code] = loss_before - loss
+                loss_before = loss
     return shares
 
 
@@ -229,7 +278,7 @@ def _reprimands(reckoning: Reckoning, season: str) -> dict[str, list[Listed]]:
     council_seasons = {
         code: state for code, state in seasons.items() if state.council == seasons[season].council
     }
-    return listed_papers(
+    return listed_reprimands(
         {
             stream: history
             for stream, history in batches.items()
@@ -239,7 +288,7 @@ def _reprimands(reckoning: Reckoning, season: str) -> dict[str, list[Listed]]:
     )
 
 
-def _name_reprimands(row: Selected, shares: Shares) -> None:
+def _set_reprimand_columns(row: RawRow, shares: Shares) -> None:
     """Fill a row's reprimand columns from `shares`, each reprimand's part of the change.
 
     The main reprimand is the one that the event cites, unless only other reprimands have a share.
@@ -248,12 +297,12 @@ def _name_reprimands(row: Selected, shares: Shares) -> None:
     place = row["reprimand_batch"], row["reprimand_code"]
     if shares and place not in shares:
         row["reprimand_batch"], row["reprimand_code"] = place = next(iter(shares))
-    row["reprimand_amount"] = row["reprimand_code"] and shares.get(place, NOTHING)
+    row["reprimand_amount"] = row["reprimand_code"] and shares.get(place, ZERO_POINTS)
     others = (f"{'/'.join(other)}={n:.2f}" for other, n in shares.items() if other != place)
     row["other_reprimands"] = "; ".join(others) or None
 
 
-def name_author(row: Selected) -> None:
+def set_author_name(row: RawRow) -> None:
     """Set a row's `author_name` to the recording organisation's, or the one it recorded for."""
     name = row["body_name" if row["author"] == row["body"] else "on_behalf_of_name"]
     row["author_name"] = row["author"] and name
@@ -261,7 +310,7 @@ def name_author(row: Selected) -> None:
 
 def event_columns(
     ledger: Ledger, recorded: AnyRecorded, typed_version: AnyRecorded, unit: str = ""
-) -> Selected:
+) -> RawRow:
     """Return the column values shared by all feed rows of one event, such as author and clause.
 
     `typed_version` is the event's latest version that a person entered, as opposed to a replayed
@@ -276,6 +325,8 @@ def event_columns(
     rules = ledger.regulations.by_id(recorded.regulation)
     clause = rules.cite(recorded.clause)
     corrects = recorded.corrects
+    last_correction = typed_version.corrects
+    corrected_by = last_correction.by.body if last_correction and last_correction.changes else None
     author = recorded.author
     body = recorded.whose
     implied_role = (
@@ -284,20 +335,18 @@ def event_columns(
     return {
         "topic_name": type(recorded.facts).viet_name,
         "clause": clause,
-        "clause_name": clause and rules.cited(clause),
+        "clause_name": clause and rules.citation(clause),
         "document_number": "; ".join(filter(None, numbers)) or None,
         "reprimand_batch": facts.get("reprimand", "").rpartition("/")[2] or None,
         "reprimand_code": facts.get("reprimand_code"),
         "author": body,
         "author_role": author.role.value if body == author.body else implied_role,
         "replaces": corrects.replaced[-1] if corrects and corrects.replaced else None,
-        "corrected_by": typed_version.corrects.by.body
-        if typed_version.corrects and typed_version.corrects.changes
-        else None,
+        "corrected_by": corrected_by,
     }
 
 
-CHANGES = declare(
+CHANGES = declare_feed(
     "Thay đổi điểm",
     "Một lần ghi điểm cho một tiêu chí của một đơn vị, sau lần tự chấm đầu tiên. "
     "Luồng không có lý do, vì lý do có thể bị xóa theo luật. "
@@ -315,10 +364,10 @@ CHANGES = declare(
     points("difference", "Điểm sau trừ điểm trước; âm là bị giảm, 0 là chấm mà không đổi"),
     text("layer", "Mã lớp điểm được ghi", Layer),
     LAYER_NAME,
-    text("topic", "Mã loại sự kiện", SETTING_TOPICS),
+    text("topic", "Mã loại sự kiện", POINT_SETTING_TOPICS),
     text("topic_name", "Tên loại sự kiện"),
     text("role", "Mã vai trò của người nhập, có thể là ghi thay; ai làm thì xem author_role", Role),
-    name_of("role", "Tên vai trò", role_name),
+    name_column("role", "Tên vai trò", role_name),
     text("body", "Mã cơ quan, đơn vị của người nhập; ai làm thì xem author"),
     text("body_name", "Tên cơ quan, đơn vị của người ghi"),
     day("day", "Ngày có hiệu lực"),
@@ -333,13 +382,13 @@ CHANGES = declare(
     ),
     text("reprimand_code", "Mã của văn bản đó trong đợt"),
     CRITERION_NAME,
-    *OF_SET,
-    *OF_UNIT,
+    *CRITERIA_SET_COLUMNS,
+    *UNIT_COLUMNS,
     POSITION,
     text("on_behalf_of", "Mã nơi được ghi thay; trống nếu là việc của chính người ghi"),
     text("on_behalf_of_name", "Tên nơi được ghi thay"),
     text("represented", "Mã vai trò của nơi được ghi thay, nếu sự kiện có ghi", Role),
-    name_of("represented", "Tên vai trò đó", role_name),
+    name_column("represented", "Tên vai trò đó", role_name),
     FeedColumn(
         "replaces", "integer", "Sự kiện mà dòng này thay khi sửa sai; trống nếu là việc mới"
     ),
@@ -347,7 +396,7 @@ CHANGES = declare(
         "corrected_by", "Mã nơi sửa việc này lần cuối; trống nếu nó chỉ được ghi lại theo việc khác"
     ),
     OBJECTED_BY,
-    *OF_AUTHOR,
+    *AUTHOR_COLUMNS,
     points("amount", "Số điểm mà chính người làm đã cộng, trừ; trống nếu trước đó chưa có điểm"),
     points(
         "remainder", "Phần của difference không thuộc việc nào còn hiệu lực; phần kia là amount"
@@ -364,8 +413,10 @@ CHANGES = declare(
         "chấm phẩy",
     ),
     present="to_points",
-    # Events since `begun` are found by position; earlier ones are read only for scorecards or
-    # organisations that changed.
+    # `moved` is the position of the last event that changed a row's inputs. `papers` has it for
+    # each unit's reprimands, and `setting` lists the events that set points, once per criterion.
+    # Events since the position `begun` are found by position; earlier ones are read only for
+    # scorecards or organisations that changed.
     # A season's reprimand may be in another season's batch, or in a batch corrected since.
     # A new self-score resets the points deducted for each reprimand.
     select=f"""{sql.CARDS}, {sql.OBJECTED}, papers as materialized (
@@ -387,7 +438,7 @@ CHANGES = declare(
             select notification_id from ledger.events
             where notification_id < %(begun)s and originator_id = any(array(
               select {_CARD} from cards p left join papers r using (season, unit)
-              where {sql.WANTED} and %(begun)s <= greatest(
+              where {sql.CLUSTER_FILTER} and %(begun)s <= greatest(
                 p.moved, p.corrected, r.moved, (select max(moved) from named),
                 (select max(moved) from objected))
             ))
@@ -402,8 +453,8 @@ CHANGES = declare(
       )
       select p.season, p.unit, e.at_position as event, e.criterion, e.stream, e.topic, e.role,
         e.body, b.name as body_name, e.on_day as day, e.recorded_on,
-        {criterion_name("e.criterion")},
-        {sql.of_set("p")}, {sql.OF_UNIT}, p.corrected,
+        {criterion_name_sql("e.criterion")},
+        {sql.criteria_set_columns("p")}, {sql.UNIT_COLUMNS_SQL}, p.corrected,
         e.behalf as on_behalf_of, f.name as on_behalf_of_name, e.represented, o.objected_by,
         greatest(e.at_position, p.moved, p.corrected, b.moved, f.moved, o.moved, r.moved)
           as position, r.moved as reprimanded
@@ -411,6 +462,6 @@ CHANGES = declare(
       left join named f on f.code = e.behalf
       left join papers r on (r.season, r.unit) = (p.season, p.unit) and e.topic <> '{_SUBMITTED}'
       left join {sql.objectors("topic, step")} on (o.topic, o.step) = (e.topic, e.step)
-      {sql.criterion_of("p", "e.criterion")} where {sql.WANTED}""",
+      {sql.criterion_join("p", "e.criterion")} where {sql.CLUSTER_FILTER}""",
     fill=_add_changes,
 )._replace(across_seasons=("reprimand",))

@@ -1,7 +1,8 @@
 """Types and helpers for defining a feed's columns and query in one place.
 
-OpenAPI, the documentation, typed export files and the SQL schema `reports` are all generated from
-these definitions.
+A feed is a table that other systems copy incrementally, by the journal position of each row's last
+change. OpenAPI, the documentation, typed export files and the SQL schema `reports` are all
+generated from these definitions. A regulation is an office's scoring and award rules.
 """
 
 from collections.abc import Callable, Mapping
@@ -12,14 +13,14 @@ from psycopg import Connection
 from ledger.kernel import patterns as re
 from ledger.kernel.code_names import names_of
 from ledger.ledger import Ledger
-from ledger.projections.past import Stood
+from ledger.projections.past import TableSnapshot
 from ledger.rulebook.regulation import Regulation
 
 Row = tuple[Any, ...]
-Selected = dict[str, Any]
+RawRow = dict[str, Any]
 """A raw row of a feed's query. Besides declared columns it has `rules`, the regulation's id."""
-Fill = Callable[[Ledger, Connection[Any], list[Selected], Stood], None]
-Naming = Callable[[Regulation, str], str]
+Fill = Callable[[Ledger, Connection[Any], list[RawRow], TableSnapshot], None]
+NameLookup = Callable[[Regulation, str], str]
 ColumnType = Literal["text", "integer", "decimal", "date", "boolean"]
 """In a row a decimal is a string with two places, such as "57.50", and a date is in ISO 8601."""
 
@@ -34,7 +35,7 @@ class FeedColumn(NamedTuple):
     key: bool = False
     personal: bool = False
     """Whether it holds free text or a person, which may have to be erased."""
-    names: tuple[str, Naming | None] | None = None
+    name_source: tuple[str, NameLookup | None] | None = None
     """Set on a column that holds the display name of a code in another column.
 
     It has that column's name, and a function that looks the code up in a regulation (None: use that
@@ -53,23 +54,23 @@ class FeedColumn(NamedTuple):
 
 
 class Feed(NamedTuple):
-    """A feed's definition: its SQL query and its columns, of which the first `key` form the key.
+    """A feed's definition: its SQL query and its columns; the first `key_length` form the key.
 
     The query prefixes table names with `{at}`, as in `{at}score`, so that it can read live or past
-    read models. It applies the filters itself (see `surroundings`), and may leave out rows before
-    the position `%(begun)s`.
+    read models. It applies the season and cluster filters itself (see `sql_fragments.py`), and may
+    leave out rows before the position `%(begun)s`.
     """
 
     select: str
     columns: tuple[str, ...]
-    key: int
+    key_length: int
     fill: Fill | None = None
     """Adds to the rows, in place, the columns that the query does not return."""
-    declared: tuple[FeedColumn, ...] = ()
+    column_definitions: tuple[FeedColumn, ...] = ()
     title: str = ""
     meaning: str = ""
     """What one row is, in Vietnamese."""
-    present: str = ""
+    null_if_deleted: str = ""
     """The column that is null in deleted rows, and only in those."""
     across_seasons: tuple[str, ...] = ()
     """The stream types whose events in one season can change a row of another season."""
@@ -81,17 +82,21 @@ class Feed(NamedTuple):
 
     def is_deleted(self, row: Mapping[str, object]) -> bool:
         """Return whether a row is a tombstone, which marks its key as deleted."""
-        return row[self.present] is None
+        return row[self.null_if_deleted] is None
 
     @property
-    def namings(self) -> list[tuple[str, str, Naming]]:
+    def name_lookups(self) -> list[tuple[str, str, NameLookup]]:
         """Return (name column, code column, lookup function) for each column of display names."""
-        codes = {column.name: column.codes for column in self.declared}
+        codes = {column.name: column.codes for column in self.column_definitions}
 
-        def declared_naming(code_column: str) -> Naming:
+        def declared_naming(code_column: str) -> NameLookup:
             return lambda _, code: codes[code_column].get(code, code)
 
-        name_columns = ((column.name, *column.names) for column in self.declared if column.names)
+        name_columns = (
+            (column.name, *column.name_source)
+            for column in self.column_definitions
+            if column.name_source
+        )
         return [
             (name, code_column, naming or declared_naming(code_column))
             for name, code_column, naming in name_columns
@@ -108,7 +113,7 @@ class Feed(NamedTuple):
         return set(re.findall(r"'([\w-]+)/", self.select))
 
 
-def declare(
+def declare_feed(
     title: str,
     meaning: str,
     *columns: FeedColumn,

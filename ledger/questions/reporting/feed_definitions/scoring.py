@@ -1,4 +1,11 @@
-"""The feeds of points: `scores` for each criterion, `standings` for each unit."""
+"""The feeds (tables that other systems copy) of points: `scores` and `standings`.
+
+A row's `position` is that of the last event that changed any of its inputs (`moved` in the SQL).
+`{at}` selects live or past read models. `sql.CARDS` defines `cards`, `seasons`, `named` (display
+names) and `errors` (last voidings). Points have four layers: `self`, `review`, `agreed`, `council`.
+Units rank by their uncapped total (`whole_sum`), or by the capped `figure` under the regulations in
+`capped`, as a share of the scale. The column named by `present` is null only in deleted rows.
+"""
 
 # ruff: noqa: S608 — our own text
 
@@ -6,7 +13,7 @@ from ledger.aggregates.scorecard import (
     CardStage,
 )
 from ledger.kernel.terms import Layer
-from ledger.questions.reporting.feed_definitions import surroundings as sql
+from ledger.questions.reporting.feed_definitions import sql_fragments as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
     POSITION,
@@ -14,7 +21,7 @@ from ledger.questions.reporting.feed_definitions.declaration import (
     UNIT,
     FeedColumn,
     day,
-    declare,
+    declare_feed,
     flag,
     key,
     number,
@@ -23,27 +30,28 @@ from ledger.questions.reporting.feed_definitions.declaration import (
 )
 from ledger.questions.reporting.feed_definitions.shared_columns import (
     CLUSTER_NAME,
+    CRITERIA_SET_COLUMNS,
     CRITERION_NAME,
     LAYER_NAME,
-    OF_SEASON,
-    OF_SET,
-    OF_UNIT,
     SCORER_NAME,
+    SEASON_COLUMNS,
     TYPE_NAME,
+    UNIT_COLUMNS,
     UNIT_NAME,
-    criterion_name,
-    name_of,
-    scorer,
+    criterion_name_sql,
+    name_column,
+    scorer_name_sql,
 )
 from ledger.rulebook.formulas import LeafType
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.total_line import TOTAL_LINE
 
-_STANDS = "coalesce(l.council, l.agreed, l.review, l.self)"
+_CURRENT_POINTS = "coalesce(l.council, l.agreed, l.review, l.self)"
 """SQL for a criterion's current points: those of the last layer that has any."""
 _APPLIES = "strpos(p.full_marks, ' ' || l.criterion || ' ') = 0"
+"""SQL for whether a criterion applies: it is not among those for which the unit gets full marks."""
 
-SCORES = declare(
+SCORES = declare_feed(
     "Điểm từng tiêu chí",
     "Một tiêu chí trên phiếu chấm điểm của một đơn vị trong một năm thi đua.",
     SEASON,
@@ -61,8 +69,8 @@ SCORES = declare(
     points("agreed", "Điểm đã thống nhất"),
     points("council", "Điểm của Hội đồng"),
     POSITION,
-    *OF_UNIT,
-    *OF_SET,
+    *UNIT_COLUMNS,
+    *CRITERIA_SET_COLUMNS,
     CRITERION_NAME,
     TYPE_NAME,
     SCORER_NAME,
@@ -81,19 +89,23 @@ SCORES = declare(
     ),
     DELETED,
     present="type",
+    # `l` is a criterion on the scorecard `p`, and `b` names its scorer. `lost` is the shortfall
+    # from the maximum, or a penalty's size; it is null for a bonus, the total and an exemption.
     select=f"""{sql.CARDS}
       select l.season, l.unit, l.criterion, l.type, l.max, l.scored_by, l.self, l.review, l.agreed,
-        l.council, greatest(l.position, p.moved, b.moved) as position, {sql.OF_UNIT},
-        {sql.of_set("p")}, {scorer("l.scored_by")}, {_STANDS} as points,
-        {criterion_name("l.criterion")},
+        l.council, greatest(l.position, p.moved, b.moved) as position, {sql.UNIT_COLUMNS_SQL},
+        {sql.criteria_set_columns("p")}, {scorer_name_sql("l.scored_by")}, """
+    f"""{_CURRENT_POINTS} as points,
+        {criterion_name_sql("l.criterion")},
         case when l.council is not null then 'COUNCIL' when l.agreed is not null then 'AGREED'
           when l.review is not null then 'REVIEW' else 'SELF' end as layer,
         case when l.type = 'bonus' or l.criterion = '{TOTAL_LINE}' or not {_APPLIES} then null
-          when l.type = 'penalty' then -{_STANDS} else greatest(l.max - {_STANDS}, 0) end as lost,
+          when l.type = 'penalty' then -{_CURRENT_POINTS} """
+    f"""else greatest(l.max - {_CURRENT_POINTS}, 0) end as lost,
         {_APPLIES} as applies
       from {{at}}score_line l left join cards p on p.season = l.season and p.unit = l.unit
-      left join named b on b.code = l.scored_by {sql.criterion_of("p", "l.criterion")}
-      where {sql.in_season("l")} and {sql.WANTED}""",
+      left join named b on b.code = l.scored_by {sql.criterion_join("p", "l.criterion")}
+      where {sql.in_season("l")} and {sql.CLUSTER_FILTER}""",
 )
 
 _RANKED = f"""
@@ -124,9 +136,14 @@ _RANKED = f"""
     where {sql.in_season("c")} and {sql.in_cluster("m.cluster")}
     order by c.season, m.cluster, c.unit, s.unit nulls last, m.from_day desc
   ) ranked"""
+"""SQL that ranks each cluster's units. No ranks are given if a member's scorecard is damaged.
 
-"""SQL that ranks each cluster's units. No ranks are given if a member's scorecard is damaged."""
-_BEFORE = """
+`c` is any scorecard, `n` its season, `m` a membership of its unit, and `g` the unit's grade. `s` is
+the scorecard again, but only if `m` overlaps the season; without it, the row is a deletion.
+A unit that left (`left_on`) has no rank. `lacking` counts the criteria that await scoring.
+A change to one unit may shift every rank, so `moved` is the greatest in the whole cluster.
+"""
+_PREVIOUS_SEASON = """
   select n.season, o.season as previous_season, o.name as previous_season_name,
     greatest(
       o.position, (select max(moved) from errors where starts_with(stream, 'season/'))
@@ -143,7 +160,7 @@ def _grade(rules: Regulation, code: str) -> str:
     return next((grade.name for grade in rules.grades if grade.code == code), code)
 
 
-STANDINGS = declare(
+STANDINGS = declare_feed(
     "Tổng điểm và xếp hạng",
     "Một đơn vị có phiếu chấm điểm, trong một cụm, khối và một năm thi đua.",
     SEASON,
@@ -165,11 +182,11 @@ STANDINGS = declare(
     text("grade", "Mã mức xếp loại đã quyết định"),
     UNIT_NAME,
     CLUSTER_NAME,
-    *OF_SEASON,
-    *OF_SET,
-    name_of("stage", "Tên bước của phiếu chấm điểm"),
+    *SEASON_COLUMNS,
+    *CRITERIA_SET_COLUMNS,
+    name_column("stage", "Tên bước của phiếu chấm điểm"),
     LAYER_NAME,
-    name_of("grade", "Tên mức xếp loại", _grade),
+    name_column("grade", "Tên mức xếp loại", _grade),
     FeedColumn("percent", "decimal", "Tổng điểm hiện hành so với thang điểm, làm tròn xuống", "%"),
     text(
         "previous_season",
@@ -179,9 +196,10 @@ STANDINGS = declare(
     DELETED,
     present="stage",
     select=f"""{sql.CARDS}, ranks as materialized ({_RANKED}),
-      earlier as materialized ({_BEFORE})
-      select r.*, greatest(r.moved, p.moved, c.moved, o.moved) as position, {sql.OF_SEASON},
-        p.unit_name, c.name as cluster_name, {sql.of_set("p")}, o.previous_season,
+      earlier as materialized ({_PREVIOUS_SEASON})
+      select r.*, greatest(r.moved, p.moved, c.moved, o.moved) as position, """
+    f"""{sql.SEASON_COLUMNS_SQL},
+        p.unit_name, c.name as cluster_name, {sql.criteria_set_columns("p")}, o.previous_season,
         o.previous_season_name,
         (floor(r.figure * 10000 / r.out_of) / 100)::numeric(9, 2) as percent
       from ranks r left join cards p on p.season = r.season and p.unit = r.unit

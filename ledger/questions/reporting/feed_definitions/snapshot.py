@@ -10,16 +10,16 @@ from typing import Any, cast
 
 from psycopg import Connection
 
-from ledger.journal.checking.checked_reads import CheckedReads, beside
-from ledger.journal.event_rows import PLAIN
+from ledger.journal.checking.checked_reads import CheckedReads, adjacent_positions
+from ledger.journal.event_rows import SELECT_EVENTS
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
-from ledger.projections.past import Stood
+from ledger.projections.past import TableSnapshot
 
 
-def reckoning_on(ledger: Ledger, connection: Connection[Any], source: Stood) -> Reckoning:
+def reckoning_on(ledger: Ledger, connection: Connection[Any], source: TableSnapshot) -> Reckoning:
     """Return the events up to a feed's point in time, always without their erasable parts."""
     cut = Cut(source.params["head"], source.params["valid_on"])
     snapshot = _Snapshot(connection, ledger.checked, cut.position)
@@ -45,21 +45,23 @@ class _Snapshot:
             histories[recorded.stream].append(recorded)
         return {stream: tuple(history) for stream, history in histories.items()}
 
-    def chosen(self, positions: Sequence[int]) -> list[AnyRecorded]:
+    def events_at(self, positions: Sequence[int]) -> list[AnyRecorded]:
         events = self._events("notification_id", positions)
         missing = {*positions} - {event.position for event in events}
         self._checked.expect_present(self._connection, missing)
         return events
 
     def with_its_act(self, recorded: AnyRecorded) -> list[AnyRecorded]:
+        """Return all events of the command that recorded an event; check for gaps beside them."""
         together = self._events("recorded_at", [recorded.recorded_at])
         act = [other for other in together if other.act == recorded.act]
-        self._checked.expect_present(self._connection, beside(act))
+        self._checked.expect_present(self._connection, adjacent_positions(act))
         return act
 
     def _events(self, column: str, values: Sequence[object]) -> list[AnyRecorded]:
         query = (
-            f"{PLAIN}where {column} = any(%s) and notification_id <= %s order by notification_id"
+            f"{SELECT_EVENTS}where {column} = any(%s) and notification_id <= %s "
+            f"order by notification_id"
         )
         rows = self._connection.execute(query, ([*values], self._head), binary=True, prepare=False)
         return self._checked.events(self._connection, rows.fetchall())

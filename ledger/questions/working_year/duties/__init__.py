@@ -3,9 +3,16 @@
 from ledger.questions.working_year.duties.duty import VIET_STATE, Duty
 from ledger.questions.working_year.duties.working_year import (
     CONFERENCES,
-    UNDATED,
+    DUTIES_OUTSIDE_CALENDAR,
     duties,
-    must_be_named,
+    require_known_duty,
 )
 
-__all__ = ["CONFERENCES", "UNDATED", "VIET_STATE", "Duty", "duties", "must_be_named"]
+__all__ = [
+    "CONFERENCES",
+    "DUTIES_OUTSIDE_CALENDAR",
+    "VIET_STATE",
+    "Duty",
+    "duties",
+    "require_known_duty",
+]

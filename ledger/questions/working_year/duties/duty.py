@@ -24,7 +24,7 @@ State = Literal[
 """How a duty stands. OPEN and DONE: no day is set for it, and it is not done, or is.
 
 DONE also: it is done, but no paper says when.
-AFTER_CUTOFF: information that came later than the day up to which it was to tell (R-19: the
+AFTER_CUTOFF: information that arrived after the end of the period that it covers (R-19: the
 guidance names no day for sending it, so it is not late). MISSING: the day has passed, and it is not
 done. SPECIAL: done by the later day that special cases have. BEFORE_LEDGER: the day passed before
 the council began to keep the ledger, and nothing is recorded of it.
@@ -42,12 +42,12 @@ VIET_STATE: dict[State, str] = {
     "OPEN": phrase("chưa làm, không quy định thời hạn"),
     "DONE": phrase("đã làm, không quy định thời hạn"),
 }
-NOT_KNOWN = phrase("chưa ghi, không rõ đã làm")
+NOT_KNOWN_IF_DONE = phrase("chưa ghi, không rõ đã làm")
 DAY_NOT_KNOWN = phrase("đã làm, văn bản không ghi ngày")
 
 
 @dataclass(frozen=True, kw_only=True)
-class Owed:
+class DutyOwner:
     """Who owes a duty: in which role, and which unit or council, where that is known."""
 
     role: Role
@@ -60,7 +60,7 @@ class Duty:
 
     `unit` is the unit it concerns where that is not the whole cluster; `part` tells duties of one
     kind apart (a month, a version). `days` says how many days late, too early or overdue.
-    `rests_on` is the event that set the due day: the word on the conference's day, the cluster's
+    `rests_on` is the event that set the due day: a notice of the conference's day, or the cluster's
     own regulation; `reminded_by` are the reminders (đôn đốc) that named it. `at_latest`: the due
     day is counted from the last lawful day of a conference whose own day nobody has named.
     `before_ledger`: it was due before the ledger began, and nothing is recorded of it. Its state is
@@ -72,7 +72,7 @@ class Duty:
     part: str = ""
     name: str
     clause: str | None
-    owed: Owed
+    owed: DutyOwner
     unit: str | None = None
     due: Due | None = None
     rests_on: int | None = None
@@ -91,20 +91,19 @@ class Duty:
         return "/".join(part for part in (self.code, self.part, self.unit) if part)
 
     @property
-    def names(self) -> frozenset[str]:
+    def reminder_names(self) -> frozenset[str]:
         """Return the names that a reminder may use: the duty's kind, its part, or its own key."""
-        return frozenset(
-            {self.code, self.key, *([f"{self.code}/{self.part}"] if self.part else ())}
-        )
+        with_part = f"{self.code}/{self.part}" if self.part else self.code
+        return frozenset({self.code, self.key, with_part})
 
     @property
-    def last(self) -> date:
+    def last_day(self) -> date:
         """Return the last day in time; the latest possible date if none is set."""
         return self.due.last if self.due else date.max
 
     @property
     def note(self) -> str | None:
-        """Return what else there is to know of the due day."""
+        """Return a remark if special cases have a later day, or the days off are unofficial."""
         if self.due and self.due.special:
             return phrase("trường hợp đặc biệt: đến hết ngày {day}", day=self.due.special)
         if self.due and not self.due.certain:
@@ -114,11 +113,11 @@ class Duty:
 
 @dataclass(frozen=True)
 class Fulfilment:
-    """How a duty was met: on which day, by which events; `undated` ones have an assumed day."""
+    """When and by which events a duty was met; `undated_events` are those with an assumed day."""
 
     on: date
-    by: tuple[int, ...]
-    undated: tuple[AnyRecorded, ...] = ()
+    positions: tuple[int, ...]
+    undated_events: tuple[AnyRecorded, ...] = ()
 
 
 def duty(  # noqa: PLR0913 — each is a fact of the duty
@@ -126,7 +125,7 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     code: str,
     name: str,
     clause: str | None,
-    owed: Owed,
+    owed: DutyOwner,
     when: Due | None,
     done: Fulfilment | None,
     *,
@@ -137,30 +136,32 @@ def duty(  # noqa: PLR0913 — each is a fact of the duty
     """Return a duty with its state on the dossier's day; `fields` are further fields of it.
 
     `begun`: something is recorded of it that does not meet it, such as a meeting without a quorum.
-    An assumed day is neither in time nor late, unless it corrects a day that was late.
+    An assumed day is neither in time nor late, unless it corrects a day that was late. With
+    `cutoff`, a late fulfilment is AFTER_CUTOFF. `dossier` has the events of the cluster's season.
     """
-    if done and done.undated and when:
-        former_days = (day for r in done.undated if (day := _day_removed(dossier, r)))
+    if done and done.undated_events and when:
+        former_days = (day for r in done.undated_events if (day := _day_removed(dossier, r)))
         late = [day for day in former_days if day > when.boundary]
-        done = Fulfilment(max(late), done.by) if late else done
-    day_assumed = bool(done and done.undated)
+        done = Fulfilment(max(late), done.positions) if late else done
+    day_assumed = bool(done and done.undated_events)
     state, days = _state(dossier.on, None if day_assumed else when, done, cutoff=cutoff)
-    is_earlier = when is not None and when.boundary < dossier.knows_from
+    is_earlier = when is not None and when.boundary < dossier.complete_from
     before_ledger = is_earlier and state == "MISSING" and not begun
     if before_ledger and dossier.kept_from:
         state, days = "BEFORE_LEDGER", 0
     return Duty(
         code=code, name=name, clause=clause, owed=owed, due=when, state=state, days=days,
-        done_on=done.on if done else None, done_by=done.by if done else (),
+        done_on=done.on if done else None, done_by=done.positions if done else (),
         before_ledger=before_ledger, day_assumed=day_assumed, **fields,
     )  # fmt: skip
 
 
 def _day_removed(dossier: Dossier, step: AnyRecorded) -> date | None:
     """Return the day that a step stated before a correction removed it."""
-    old_positions = step.corrects.replaced if step.corrects else ()
-    for old in (r for history in dossier.with_errors.values() for r in history if old_positions):
-        if old.position in old_positions and old.topic == step.topic:
+    if not step.corrects:
+        return None
+    for old in (event for history in dossier.with_errors.values() for event in history):
+        if old.position in step.corrects.replaced and old.topic == step.topic:
             facts = old.facts
             if facts.is_day_assumed or (type(facts) is ReprimandBatchForwarded and is_undated(old)):
                 return _day_removed(dossier, old)
@@ -197,7 +198,7 @@ def _state(
     return "MISSING", (on - when.last).days
 
 
-def done_by(
+def fulfilment_by(
     events: Iterable[AnyRecorded], day: Callable[[Any], date] | None = None
 ) -> Fulfilment | None:
     """Return the fulfilment by the earliest of `events`, or None if there are none.
@@ -211,15 +212,15 @@ def done_by(
     return Fulfilment(on, (first.position,), (first,) if first.facts.is_day_assumed else ())
 
 
-def done_by_all(parts: Iterable[Fulfilment | None]) -> Fulfilment | None:
-    """Return the fulfilment of a duty with several parts by the last part; None: one is missing."""
+def fulfilment_of_all(parts: Iterable[Fulfilment | None]) -> Fulfilment | None:
+    """Combine the parts of a duty, dated by the last; None if any is unmet or none exist."""
     all_parts = list(parts)
     met_parts = [part for part in all_parts if part is not None]
     if not all_parts or len(met_parts) < len(all_parts):
         return None
-    positions = tuple(sorted({p for part in met_parts for p in part.by}))
+    positions = tuple(sorted({p for part in met_parts for p in part.positions}))
     return Fulfilment(
         max(part.on for part in met_parts),
         positions,
-        tuple(r for part in met_parts for r in part.undated),
+        tuple(r for part in met_parts for r in part.undated_events),
     )

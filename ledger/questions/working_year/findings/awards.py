@@ -6,10 +6,14 @@ event that breaks a rule, and is cured by the event after which the rule is met 
 A "verdict" is the computed eligibility stored with a nomination, proposal or decision. A
 "flag" marks a granted award for review. A "place" is one slot of an award's quota, given by
 rank. To "lower" a unit is to allow it only a lower award than its points would earn.
+
+A finding reports a breach of the rules. Each check reads a `Dossier`: the valid events of one
+cluster in one season, whose `code` is the season's. A `level` is an award's code.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from ledger.aggregates.award import (
     Award,
@@ -36,15 +40,24 @@ from ledger.questions.awarding.award_grounds import (
     verdict_to_record,
 )
 from ledger.questions.awarding.award_register import case_of_award
-from ledger.questions.awarding.lowering import lost_place, lowered_once
-from ledger.questions.awarding.nominations import Dropped, dropped_in, was_nominated
-from ledger.questions.awarding.place_views import outside_places
-from ledger.questions.awarding.recorded_steps import steps_in, unrecorded_step_codes
-from ledger.questions.quotations import award_named, event_quoted, verdict_quoted
+from ledger.questions.awarding.downgrades import downgrade_slot_fault, without_double_downgrades
+from ledger.questions.awarding.ended_nominations import (
+    EndedNominations,
+    ended_nominations,
+    was_nominated,
+)
+from ledger.questions.awarding.place_views import why_ranked_too_low
+from ledger.questions.awarding.recorded_steps import step_codes_in, unrecorded_step_codes
+from ledger.questions.quotations import quote_event, quote_verdict, translate_award_name
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, clause_of, cure_fields
-from ledger.rulebook.awarding import AwardCase, Contradiction, contradictions, void_grounds
-from ledger.rulebook.placing import Placing, comparable, depends_on_cluster
+from ledger.rulebook.awarding import (
+    AwardCase,
+    Contradiction,
+    contradictions,
+    describe_voided_grounds,
+)
+from ledger.rulebook.placing import Placing, comparable_scores, depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 
 _REPORTED_SEPARATELY = frozenset({"AGAINST_RULES", "OVER_QUOTA"})
@@ -55,20 +68,30 @@ _STAGES = {
     "NOMINATED": phrase("được suy tôn"),
 }
 """The stages at which a unit uses up a slot of the quota, the most advanced first."""
-_Gap = tuple[AnyRecorded, AwardCase, str]
-"""The event with which a contradiction arose, the award's case then, and the code."""
+
+
+class _Gap(NamedTuple):
+    """Something that an award lacks: since which event, the award's case then, and the fault."""
+
+    since: AnyRecorded
+    case: AwardCase
+    fault_code: str
 
 
 def awards(dossier: Dossier) -> Iterator[Finding]:
     """Yield findings on awards against the rules, and on grants flagged for review (R-26, R-27)."""
     steps: list[AnyRecorded] = [
-        *dossier.of(AwardNominated, "award"),
-        *dossier.of(AwardProposed, "award"),
-        *dossier.of(AwardDecided, "award"),
+        *dossier.events_of(AwardNominated, "award"),
+        *dossier.events_of(AwardProposed, "award"),
+        *dossier.events_of(AwardDecided, "award"),
     ]
     for recorded in steps:
         if recorded.facts.against_rules:
-            void = void_grounds(p for p in recorded.facts.verdict.positions if p in dossier.void)
+            void = describe_voided_grounds(
+                position
+                for position in recorded.facts.verdict.positions
+                if position in dossier.void
+            )
             yield Finding(
                 code="AGAINST_RULES",
                 clause=clause_of(recorded, dossier.rules) or clause_about("award.conditions"),
@@ -77,29 +100,31 @@ def awards(dossier: Dossier) -> Iterator[Finding]:
                 positions=(recorded.position, *recorded.facts.verdict.positions),
                 arose_on=recorded.on, **cure_fields(_cancellations(dossier, recorded)),
             )  # fmt: skip
-    flagged_in = dict.fromkeys(r.stream for r in dossier.of(AwardReviewFlagged, "award"))
+    flagged_in = dict.fromkeys(r.stream for r in dossier.events_of(AwardReviewFlagged, "award"))
     states = (Award.folded(stream, dossier.streams[stream]) for stream in flagged_in)
     for flag, closed_by in (review for award in states for review in award.reviews):
         cures = filter(None, (closed_by, *_cancellations(dossier, flag)))
         yield Finding(
             code="MOVED_AFTER_AWARD",
             clause=clause_of(flag, dossier.rules) or clause_about("award.decide"),
-            rule="R-27", says=_to_review(flag.facts), unit=Award.part(flag.stream, "unit"),
+            rule="R-27", says=_describe_review_flag(flag.facts),
+            unit=Award.part(flag.stream, "unit"),
             positions=(flag.facts.decided, flag.facts.because_of, flag.position),
             arose_on=flag.on, **cure_fields(cures),
         )  # fmt: skip
 
 
 def _against_rules(step: AnyRecorded) -> str:
-    verdict = prefer_english(verdict_quoted(step.facts.verdict, step.facts.said))
-    quote = event_quoted(step.facts)
+    verdict = prefer_english(quote_verdict(step.facts.verdict, step.facts.display_names))
+    quote = quote_event(step.facts)
     return both(quote, f"{prefer_english(quote)}, against the verdict of that day: {verdict}")
 
 
-def _to_review(flag: AwardReviewFlagged) -> str:
-    award = prefer_english(award_named(flag.said.award(flag.level)))
+def _describe_review_flag(flag: AwardReviewFlagged) -> str:
+    award = prefer_english(translate_award_name(flag.display_names.award(flag.level)))
     before, after = (
-        prefer_english(verdict_quoted(verdict, flag.said)) for verdict in (flag.before, flag.after)
+        prefer_english(quote_verdict(verdict, flag.display_names))
+        for verdict in (flag.before, flag.after)
     )
     return both(
         flag.words(),
@@ -108,7 +133,7 @@ def _to_review(flag: AwardReviewFlagged) -> str:
     )
 
 
-def by_their_days(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Finding]:
+def rejudge_by_event_day(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Finding]:
     """Yield the findings, rejudging AGAINST_RULES ones by the facts of the event's own day.
 
     Older releases stored verdicts that counted later facts. If only those speak against an
@@ -123,32 +148,47 @@ def by_their_days(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Fin
         step = next(r for r in dossier.streams[stream] if r.position == finding.positions[0])
         if is_lowered_twice(dossier, step):
             continue
-        later = facts_after(dossier.streams, finding.unit, step.on) if step.dated else []
-        if not (later := [r for r in later if r.order < step.order]):
+        dated_later = facts_after(dossier.streams, finding.unit, step.on) if step.dated else []
+        wrongly_counted = [event for event in dated_later if event.order < step.order]
+        if not wrongly_counted:
             yield finding
             continue
-        earlier = {s: [r for r in h if r.order < step.order] for s, h in dossier.streams.items()}
-        award, facts = Award.folded(stream, earlier[stream]), step.facts
-        rules = (
-            dossier.by_id(facts.verdict.regulation) if facts.verdict.regulation else dossier.rules
-        )
-        verdict = verdict_to_record(
-            case_without(earlier, award, step.on, later), facts.level, award, rules
-        )
-        new_fields = {"verdict": verdict, "contradicts": contradicts(facts.level, verdict, rules)}
-        grounds = {*finding.positions} - {r.stands_at for r in later}  # those were only corrected
-        if facts.model_copy(update=new_fields).against_rules or dossier.void & grounds:
+        facts = step.facts
+        rejudged_facts = _rejudged_without(dossier, step, wrongly_counted)
+        # A position that a wrongly counted event now occupies is void only through a correction.
+        grounds = {*finding.positions} - {event.stands_at for event in wrongly_counted}
+        if rejudged_facts.against_rules or dossier.void & grounds:  # or a ground was voided
             yield finding
         elif type(facts) is AwardDecided:
-            says = phrase(
+            says = phrase(  # the verdict on the day of the grant, and the one by later events
                 "{unit}, {award}: khi tặng ngày {day} {then}; theo việc xảy ra sau đó thì {now}",
-                unit=finding.unit, award=award_named(facts.said.award(facts.level)), day=step.on,
-                then=verdict_quoted(verdict, facts.said),
-                now=verdict_quoted(facts.verdict, facts.said),
+                unit=finding.unit,
+                award=translate_award_name(facts.display_names.award(facts.level)), day=step.on,
+                then=quote_verdict(rejudged_facts.verdict, facts.display_names),
+                now=quote_verdict(facts.verdict, facts.display_names),
             )  # fmt: skip
             yield replace(
                 finding, code="MOVED_AFTER_AWARD", rule=finding.rule and "R-27", says=says
             )
+
+
+def _rejudged_without(
+    dossier: Dossier, step: AnyRecorded, excluded: Sequence[AnyRecorded]
+) -> AwardNominated | AwardProposed | AwardDecided:
+    """Return a step's payload with the verdict it would have had without the `excluded` events."""
+    before_step = {
+        stream: [event for event in history if event.order < step.order]
+        for stream, history in dossier.streams.items()
+    }
+    award = Award.folded(step.stream, before_step[step.stream])
+    facts: AwardNominated | AwardProposed | AwardDecided = step.facts
+    regulation_id = step.facts.verdict.regulation
+    rules = dossier.regulation_by_id(regulation_id) if regulation_id else dossier.rules
+    case = case_without(before_step, award, step.on, excluded)
+    verdict = verdict_to_record(case, facts.level, award, rules)
+    return facts.model_copy(
+        update={"verdict": verdict, "contradicts": contradicts(facts.level, verdict, rules)}
+    )
 
 
 def is_lowered_twice(dossier: Dossier, step: AnyRecorded) -> bool:
@@ -159,26 +199,35 @@ def is_lowered_twice(dossier: Dossier, step: AnyRecorded) -> bool:
 
 def _lowered_once(dossier: Dossier, stream: str) -> Award:
     award = Award.folded(stream, dossier.streams[stream])
-    return lowered_once(award, dossier.cluster, lambda: dossier.streams, dossier.by_id)
+    return without_double_downgrades(
+        award, dossier.cluster, lambda: dossier.streams, dossier.regulation_by_id
+    )
 
 
 def unflagged_grants(dossier: Dossier) -> Iterator[Finding]:
-    """Granted awards whose total has moved, though no flag was recorded (R-27)."""
+    """Yield findings on granted awards whose total changed without a review flag (R-27)."""
     for unit, history in _awards(dossier).items():
         decisions = {r.facts.level: r for r in history if isinstance(r.facts, AwardDecided)}
         card = dossier.streams.get(Scorecard.stream_id(dossier.code, unit), ())
         for level, grant in decisions.items():
-            if grant.facts.outcome != "GRANTED" or not card or card[-1].position < grant.position:
+            is_card_untouched_since = not card or card[-1].position < grant.position
+            if grant.facts.outcome != "GRANTED" or is_card_untouched_since:
                 continue
             grounds = AwardGrounds(dossier.result.units[unit], grant)
-            if (cause := grounds.unflagged_event) is None or (now := grounds.now) is None:
+            cause = grounds.unflagged_event  # the event that changed the total
+            if cause is None:
                 continue
-            if not (grounds.flags or needs_review(level, grounds.then, now, dossier.rules)):
+            now = grounds.current_verdict
+            if now is None:  # the regulation no longer has the award
                 continue
-            all_facts = (r.facts for r in dossier.with_errors.get(grant.stream, ()))
+            if not (
+                grounds.flags or needs_review(level, grounds.recorded_verdict, now, dossier.rules)
+            ):
+                continue
+            with_voided = (event.facts for event in dossier.with_errors.get(grant.stream, ()))
             if any(
                 type(facts) is AwardReviewFlagged and facts.after.points == now.points
-                for facts in all_facts
+                for facts in with_voided
             ):
                 continue  # it had its flag, which was declared an error
             cancellations = [*_cancellations(dossier, grant)]
@@ -189,8 +238,8 @@ def unflagged_grants(dossier: Dossier) -> Iterator[Finding]:
                 says=phrase(
                     "{unit}, {award}: được tặng khi có {then} điểm, nay là {now} điểm; "
                     "chưa đánh dấu xem xét lại",
-                    unit=unit, award=award_named(grant.facts.said.award(level)),
-                    then=grounds.then.points, now=now.points,
+                    unit=unit, award=translate_award_name(grant.facts.display_names.award(level)),
+                    then=grounds.recorded_verdict.points, now=now.points,
                 ),
                 unit=unit, positions=(grant.position, cause.position),
                 arose_on=max(grant.on, cause.on), **cure_fields(cancellations),
@@ -199,41 +248,42 @@ def unflagged_grants(dossier: Dossier) -> Iterator[Finding]:
 
 def _cancellations(dossier: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
     return (
-        event for event in dossier.of(AwardCancelled, recorded.stream)
+        event for event in dossier.events_of(AwardCancelled, recorded.stream)
         if event.position > recorded.position and event.facts.level == recorded.facts.level
     )  # fmt: skip
 
 
 def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
-    """Standards, ballot, publication, nomination, proposal and file, as far as they are lacking.
+    """Yield findings on what an award lacks, such as a ballot, publication or nomination.
 
-    By B.III.1.1, A.II.2.1.c, B.II.3 and B.III.3.
+    Standards, proposal and file count too (B.III.1.1, A.II.2.1.c, B.II.3, B.III.3). Each unit's
+    award events are replayed: a "gap" opens when something is lacking, until an event cures it.
     """
     guidance = guidance_of(dossier)
     histories = _awards(dossier)
     firsts: dict[str, AnyRecorded] = {}
     events = (event for history in histories.values() for event in history)
     for event in sorted(events, key=lambda event: event.order):
-        for step in steps_in([event]):
+        for step in step_codes_in([event]):
             firsts.setdefault(step, event)
 
     def to_finding(gap: _Gap, cure: AnyRecorded | None) -> Finding:
         """Build a gap's finding, given the steps that the cluster had recorded before the cure."""
-        since, case, code = gap
+        since, case, fault_code = gap
         unit = Award.part(since.stream, "unit")
-        known_steps = frozenset(
+        cluster_steps = frozenset(
             step
             for step, event in firsts.items()
-            if not cure or (event.order < cure.order and event.act != cure.act)
+            if not cure or (event.order < cure.order and event.act != cure.act)  # act: its command
         )
-        unknown = unrecorded_step_codes(
-            known_steps, dossier.with_errors.get(since.stream, ()), case.level
+        # A step that no unit has on record may have been taken; it is not held against this one.
+        excused_steps = unrecorded_step_codes(
+            cluster_steps, dossier.with_errors.get(since.stream, ()), case.level
         )
-        faults = contradictions(case._replace(unrecorded=unknown), dossier.rules)
-        name = recorded_names(histories[unit])[case.level]
-        return _finding(
-            unit, name, next(fault for fault in faults if fault.code == code), since, cure
-        )
+        faults = contradictions(case._replace(unrecorded_steps=excused_steps), dossier.rules)
+        award_name = recorded_names(histories[unit])[case.level]
+        fault = next(fault for fault in faults if fault.code == fault_code)
+        return _finding(unit, award_name, fault, since, cure)
 
     for unit, history in histories.items():
         state = Award(stream=Award.stream_id(dossier.code, unit))
@@ -261,46 +311,63 @@ def _gaps_after(
             if fault.code in _REPORTED_SEPARATELY:
                 continue
             if fault.code != "NOT_NOMINATED" or not was_nominated(history, case.level, rules):
-                gaps[case.level, fault.code] = history[-1], case, fault.code
+                gaps[case.level, fault.code] = _Gap(history[-1], case, fault.code)
     return gaps
 
 
 def over_quota(dossier: Dossier) -> Iterator[Finding]:
     """Yield findings on awards with too many units, and on units that have no slot by rank."""
     cluster = dossier.cluster.code(1)
-    guided_quotas = {lv: n for (c, lv), n in guidance_of(dossier).quotas.items() if c == cluster}
-    quotas = {level: n for level, n in guided_quotas.items() if level in dossier.rules.rank}
+    quotas = {
+        level: quota
+        for (quota_cluster, level), quota in guidance_of(dossier).quotas.items()
+        if quota_cluster == cluster and level in dossier.rules.rank
+    }
     histories = _awards(dossier)
+    has_award_events = any(histories.values())
     placing = None
-    if any(histories.values()) and depends_on_cluster(dossier.rules):
+    if has_award_events and depends_on_cluster(dossier.rules):
+        # Here the regulation allots the slots by rank ("placing"), so its limits are the quotas.
         placing = dossier.result.placing
-        quotas = {level: p.limit for level, p in placing.awards.items() if p.limit is not None}
+        limits = {level: slots.limit for level, slots in placing.awards.items()}
+        quotas = {level: limit for level, limit in limits.items() if limit is not None}
+    # A nomination that has ended uses no slot.
     dropped_awards = (
-        dropped_in(dossier.result) if any(histories.values()) and (quotas or placing) else {}
+        ended_nominations(dossier.result) if has_award_events and (quotas or placing) else {}
     )
+    yield from _exceeded_quotas(dossier, histories, quotas, dropped_awards)
+    yield from _without_slot(dossier, placing, dropped_awards)
+
+
+def _exceeded_quotas(
+    dossier: Dossier,
+    histories: Mapping[str, Sequence[AnyRecorded]],
+    quotas: Mapping[Level, int],
+    dropped_awards: EndedNominations,
+) -> Iterator[Finding]:
+    """Replay all units' award events, and yield a finding for each period over a quota."""
     states = {unit: Award(stream=Award.stream_id(dossier.code, unit)) for unit in histories}
-    since: dict[Level, AnyRecorded] = {}
-    details: dict[Level, str] = {}
-    for recorded in sorted((r for h in histories.values() for r in h), key=lambda r: r.order):
-        unit = Award.part(recorded.stream, "unit")
-        states[unit] = states[unit].after(recorded)
+    exceeded_since: dict[Level, AnyRecorded] = {}
+    last_excess: dict[Level, str] = {}
+    events = (event for history in histories.values() for event in history)
+    for event in sorted(events, key=lambda event: event.order):
+        unit = Award.part(event.stream, "unit")
+        states[unit] = states[unit].after(event)
         for level, quota in quotas.items():
-            live = {
+            contenders = {
                 code: state for code, state in states.items() if (code, level) not in dropped_awards
             }
-            if excess := _excess(dossier, live, level, quota):
-                since.setdefault(level, recorded)
-                details[level] = excess
-            elif (first := since.pop(level, None)) and not _is_one_nomination(first, recorded):
-                yield replace(
-                    _over_quota_finding(dossier, level, quota, first, recorded),
-                    detail=details[level],
-                )
-    for level, first in since.items():
-        yield replace(
-            _over_quota_finding(dossier, level, quotas[level], first, None), detail=details[level]
-        )
-    yield from _outside(dossier, placing, dropped_awards)
+            if excess := _excess(dossier, contenders, level, quota):
+                exceeded_since.setdefault(level, event)
+                last_excess[level] = excess
+                continue
+            since = exceeded_since.pop(level, None)
+            if since and not _is_one_nomination(since, event):
+                finding = _over_quota_finding(dossier, level, quota, since, cure=event)
+                yield replace(finding, detail=last_excess[level])
+    for level, since in exceeded_since.items():
+        finding = _over_quota_finding(dossier, level, quotas[level], since, cure=None)
+        yield replace(finding, detail=last_excess[level])
 
 
 def _is_one_nomination(first: AnyRecorded, last: AnyRecorded) -> bool:
@@ -312,10 +379,15 @@ def _excess(dossier: Dossier, states: Mapping[str, Award], level: Level, quota: 
     """Describe the units at the most advanced stage that exceeds the quota; empty if none does."""
     taking = {unit: state.stages_in_quota(level) for unit, state in states.items()}
     for stage, verb in _STAGES.items():
-        if len(units := [unit for unit in taking if stage in taking[unit]]) <= quota:
+        units = [unit for unit in taking if stage in taking[unit]]
+        if len(units) <= quota:
             continue
         positions = {states[unit].decisions[level].position for unit in units if stage == "GRANTED"}
-        grants = (r.facts for r in dossier.of(AwardDecided, "award") if r.position in positions)
+        grants = (
+            decision.facts
+            for decision in dossier.events_of(AwardDecided, "award")
+            if decision.position in positions
+        )
         papers = "; ".join(dict.fromkeys(grant.document.printed for grant in grants))
         return phrase(
             ": số suất là {quota}, nhưng {count} đơn vị {stage} là {units}{papers}",
@@ -325,8 +397,8 @@ def _excess(dossier: Dossier, states: Mapping[str, Award], level: Level, quota: 
     return ""
 
 
-def _outside(
-    dossier: Dossier, placing: Placing | None, dropped_awards: Dropped
+def _without_slot(
+    dossier: Dossier, placing: Placing | None, dropped_awards: EndedNominations
 ) -> Iterator[Finding]:
     """Yield findings on awards that a unit is up for, though its rank now gives it no slot."""
     histories = _awards(dossier)
@@ -338,25 +410,39 @@ def _outside(
         for award in (award for award in dossier.rules.awards if state.stages(award.code)):
             if (unit, award.code) in dropped_awards:
                 continue
-            says = outside_places(placing, dossier.rules, unit, award.code) if placing else None
-            if says := says or lost_place(state, award.code, dossier.rules, lambda: dossier.result):
+            says = why_ranked_too_low(placing, dossier.rules, unit, award.code) if placing else None
+            says = says or downgrade_slot_fault(
+                state, award.code, dossier.rules, lambda: dossier.result
+            )
+            if says:
                 since = next(r for r in history if r.facts.level == award.code)
                 outside = Contradiction("OUTSIDE_PLACES", award.clause, says)
                 yield _finding(unit, award.name, outside, since, None)
 
 
 def unequal_ties(dossier: Dossier) -> Iterator[Finding]:
-    """Orders that the council set between units that were not tied (B.III.2, R-25)."""
+    """Yield findings where the council broke a tie between unequal units (B.III.2, R-25)."""
     cluster = dossier.cluster.code(1)
-    decisions = [r for r in dossier.of(QuotaTieDecided, "guidance") if r.facts.cluster == cluster]
+    decisions = [
+        decision
+        for decision in dossier.events_of(QuotaTieDecided, "guidance")
+        if decision.facts.cluster == cluster
+    ]
     for count, recorded in enumerate(decisions, start=1):
         cards = {unit: _card_before(dossier, unit, recorded) for unit in recorded.facts.units}
         totals = {unit: card.total for unit, card in cards.items()}
-        figures, _ = comparable({u: (totals[u], card.scale.total) for u, card in cards.items()})
-        if len({figures.get(unit) for unit in cards}) < 2:  # noqa: PLR2004 — alike means one total
+        figures, _ = comparable_scores(
+            {u: (totals[u], card.scale.total) for u, card in cards.items()}
+        )
+        is_real_tie = len({figures.get(unit) for unit in cards}) <= 1
+        if is_real_tie:
             continue
-        later = [r for r in decisions[count:] if r.facts.level == recorded.facts.level]
-        award = award_named(recorded.facts.said.award(recorded.facts.level))
+        later = [
+            decision
+            for decision in decisions[count:]
+            if decision.facts.level == recorded.facts.level
+        ]
+        award = translate_award_name(recorded.facts.display_names.award(recorded.facts.level))
         units = [phrase("{unit} {points}", unit=unit, points=totals[unit]) for unit in totals]
         yield Finding(
             code="UNEQUAL_TIE", clause=clause_about("award.quota"), rule="R-25",
@@ -394,7 +480,10 @@ def _finding(
     cure: AnyRecorded | None,
 ) -> Finding:
     says = phrase(
-        "{unit}, {award}: {says}", unit=unit, award=award_named(award), says=contradiction.says
+        "{unit}, {award}: {says}",
+        unit=unit,
+        award=translate_award_name(award),
+        says=contradiction.says,
     )
     return Finding(
         code=contradiction.code, clause=contradiction.clause, rule="R-26", says=says, unit=unit,
@@ -414,7 +503,7 @@ def _over_quota_finding(
         says=phrase(
             "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo hướng dẫn hằng năm" if is_guided
             else "Cụm, khối có nhiều hơn {quota} đơn vị cho {award} theo quy định",
-            quota=quota, award=award_named(dossier.rules.award_name(level)),
+            quota=quota, award=translate_award_name(dossier.rules.award_name(level)),
         ),
         rule="R-25", positions=(since.position,), arose_on=since.on,
         **cure_fields([cure] if cure else []),

@@ -1,6 +1,7 @@
 """Findings on complaints decided by an authority below the one that decided the award.
 
-These findings are not frozen into hearing files.
+A finding is a detected breach of procedure; a dossier has the events of one cluster's season.
+These findings are not frozen into hearing files (the sealed records for a council's hearing).
 """
 
 from collections.abc import Iterator
@@ -20,25 +21,27 @@ from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding, cure_fields
 
-_ABOVE = {"DISTRICT": ("CITY", "PRIME_MINISTER"), "CITY": ("PRIME_MINISTER",)}
-_ABOVE["COMMUNE"] = _ABOVE["DISTRICT"]  # a commune grants its own awards in that role
+_AUTHORITIES_ABOVE = {"DISTRICT": ("CITY", "PRIME_MINISTER"), "CITY": ("PRIME_MINISTER",)}
+_AUTHORITIES_ABOVE["COMMUNE"] = _AUTHORITIES_ABOVE[
+    "DISTRICT"
+]  # a commune grants its own awards in that role
 
 
 def beyond_authority(source: Reckoning | Ledger, decider: str, award: AnyRecorded) -> str | None:
     """Return a sentence if a body above `decider` decided the award; else None."""
     level = source.state(Body, decider).kind or source.state(Council, decider).level
-    if award.facts.authority not in _ABOVE.get(level or "", ()):
+    if award.facts.authority not in _AUTHORITIES_ABOVE.get(level or "", ()):
         return None
-    body = award.facts.said.body(award.facts.authority)
+    body = award.facts.display_names.body(award.facts.authority)
+    if not award.facts.wording:
+        body = both(body, english(names_of(Authority)[award.facts.authority]))
     return phrase(
         "Quyết định bị khiếu nại là của {body}, nhưng nơi giải quyết khiếu nại là cấp dưới",
-        body=body
-        if award.facts.wording
-        else both(body, english(names_of(Authority)[award.facts.authority])),
+        body=body,
     )
 
 
-def decided_below(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
+def complaints_decided_too_low(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
     """Yield findings on complaints about the members' awards that were decided too low.
 
     A later decision by an authority that is high enough cures the finding.
@@ -50,7 +53,7 @@ def decided_below(reckoning: Reckoning, dossier: Dossier) -> Iterator[Finding]:
 
     def fault(decision: ComplaintDecided) -> str | None:
         return beyond_authority(
-            reckoning, decision.settled_by, *reckoning.chosen([decision.matter.against])
+            reckoning, decision.settled_by, *reckoning.events_at([decision.matter.against])
         )
 
     for history in reckoning.histories(streams).values() if streams else ():

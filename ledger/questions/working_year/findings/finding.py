@@ -21,7 +21,7 @@ class Finding:
 
     `unit` is the unit it concerns where that is not the whole cluster. `positions` are the events
     it rests on; a finding about what is missing may have none. `arose_on` is an effective date.
-    `cured_on` and `cured_by` tell when and by what it was mended; None while it stands. `clause` is
+    `cured_on` and `cured_by` tell when and by what it was mended; empty until then. `clause` is
     None where the regulation is silent, and only the shipped regulations have rule cards.
     `says` is Vietnamese, and carries its English (`ledger.english.phrases`).
     """
@@ -36,15 +36,15 @@ class Finding:
     before_ledger: bool = False
     """It only says that nothing is recorded of what was due before the ledger began."""
     as_unknown: str = ""
-    """How pages word such a duty; `says` is sealed in hearing files and names pinned findings."""
+    """Shown for `before_ledger` instead of `says`, which is sealed and names pinned findings."""
     detail: str = ""
-    """What answers add to `says`. It may change while the finding stands, so it is not sealed."""
+    """Text that queries add to `says`. It may change while the finding is open: never sealed."""
     cured_on: date | None = None
     cured_by: tuple[int, ...] = ()
     only_unrecorded: bool = False
     """It only says that the ledger lacks a step, which may have been taken."""
     is_absence: bool = False
-    """Its kind rests on facts, but this one only on what is not recorded."""
+    """It rests only on a missing record, although findings of its code usually rest on events."""
 
 
 class Cure(TypedDict, total=False):
@@ -63,8 +63,10 @@ def cure_fields(
 
 
 def clause_of(recorded: AnyRecorded, rules: Regulation) -> str | None:
-    """Return an event's clause in a regulation, which may have replaced the event's own."""
+    """Return an event's stored clause if it applies under `rules`, else their equivalent."""
     if rules.is_shipped and recorded.regulation in {None, *SHIPPED}:
         return recorded.clause
     is_its_own = recorded.regulation == rules.id and isinstance(recorded.facts, EventOnAwards)
-    return (is_its_own and recorded.clause) or rules.cite(recorded.facts.happens_under())
+    if is_its_own and recorded.clause:
+        return recorded.clause
+    return rules.cite(recorded.facts.governing_clause())

@@ -15,10 +15,11 @@ def grades(dossier: Dossier) -> Iterator[Finding]:
 
     Where only too many tied units got a grade, the decision that ends the excess cures it for all.
     """
-    decisions = [*dossier.of(GradeDecided, "grade")]
+    decisions = [*dossier.events_of(GradeDecided, "grade")]
     for recorded in (r for r in decisions if r.facts.contradicts):
         later = [r for r in decisions if r.order > recorded.order]
         cures = [r for r in later if r.stream == recorded.stream]
+        # The right grade contradicts the rules only if ties took it over its quota of units.
         if recorded.facts.grade == recorded.facts.by_rules.grade:
             if not _are_too_many(dossier, recorded, decisions, recorded):
                 continue  # the others' grades were declared errors
@@ -34,7 +35,8 @@ def grades(dossier: Dossier) -> Iterator[Finding]:
 def _against_rules(decision: GradeDecided) -> str:
     due = decision.by_rules
     points = "" if due.points is None else f" for {due.points:.2f} points"
-    gives = f"{'at most ' * due.pending}«{due.name}»" if due.name else "no grade"
+    at_most = "at most " if due.pending else ""
+    gives = f"{at_most}«{due.name}»" if due.name else "no grade"
     if decision.grade == due.grade:
         gives += ", but not to so many tied units"
     return both(
@@ -52,6 +54,7 @@ def _are_too_many(
         (r for r in decisions if r.first_recorded_at <= upto.first_recorded_at),
         key=attrgetter("order"),
     )
-    holders = [*{r.stream: r.facts.grade for r in earlier}.values()].count(grade)
+    last_grades = {decision.stream: decision.facts.grade for decision in earlier}
+    holders = list(last_grades.values()).count(grade)
     limits = [b.number for unit in units for b in unit.facts.beyond if b.grade == grade]
     return holders > min(limits, default=0)

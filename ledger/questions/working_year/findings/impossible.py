@@ -3,6 +3,7 @@
 If an event's past has changed, its aggregate's decision method is run again twice: on the
 state in which the event was recorded, and on the state that precedes it now. An event that was
 accepted then but is refused now is a finding. These are not frozen into hearing files.
+A `Dossier` holds one cluster's year; `with_errors` are its streams that have voided events.
 """
 
 import inspect
@@ -17,8 +18,12 @@ from ledger.kernel.refusals import LedgerError
 from ledger.projections.events import cluster_of
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
-from ledger.questions.quotations import event_quoted
-from ledger.questions.supposing.causes import gives, needs, rested_on
+from ledger.questions.quotations import quote_event
+from ledger.questions.supposing.event_dependencies import (
+    declared_dependencies,
+    provided_keys,
+    required_keys,
+)
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding
 from ledger.rulebook.regulation import Regulation
@@ -39,10 +44,9 @@ def impossible_streams(dossier: Dossier) -> Iterator[Finding]:
                 or step.on > dossier.on
             ):
                 continue
-            rules = dossier.by_id(step.regulation) if step.regulation else dossier.rules
-            if reason := _refusal(step, former_past, valid[:index], rules) or _void_prerequisite(
-                step, former_past, valid
-            ):
+            rules = dossier.regulation_by_id(step.regulation) if step.regulation else dossier.rules
+            refusal = _refusal(step, former_past, valid[:index], rules)
+            if reason := refusal or _void_prerequisite(step, former_past, valid):
                 units = units_of(step)
                 unit = next((unit for unit in units if unit in members), None)
                 if unit or (not units and cluster_of(step) in {None, dossier.cluster.code(1)}):
@@ -52,7 +56,7 @@ def impossible_streams(dossier: Dossier) -> Iterator[Finding]:
                             "Sau khi bỏ hoặc khôi phục việc khác trong {stream}, «{event}» "
                             "không còn đúng: {why}",
                             stream=both(viet_stream(stream), stream),
-                            event=event_quoted(step.facts), why=reason,
+                            event=quote_event(step.facts), why=reason,
                         ),
                         positions=(step.position,), arose_on=step.on,
                     )  # fmt: skip
@@ -70,10 +74,8 @@ def _refusal(
     if step.corrects and any(r.position in step.corrects.replaced for r in current_past):
         return phrase("lần ghi nhầm mà việc này thay thế đã có hiệu lực trở lại")
     kind = STREAMS[kind_of(step.stream)]
-    old_outcome, outcome = (
-        _decide_again(kind.folded(step.stream, past), step, rules)
-        for past in (former_past, current_past)
-    )
+    old_outcome = _decide_again(kind.folded(step.stream, former_past), step, rules)
+    outcome = _decide_again(kind.folded(step.stream, current_past), step, rules)
     if isinstance(outcome, LedgerError) and isinstance(old_outcome, Event):
         return both(outcome.says, english_of(outcome.says) or "the ledger would now refuse it")
     if isinstance(outcome, ScoresAgreed | ScoreVerified) and outcome.total != step.facts.total:
@@ -91,8 +93,9 @@ def _decide_again(state: State, step: AnyRecorded, rules: Regulation) -> Event |
     if (decision := _decision(state.stream_kind, step.topic)) is None:
         return None
     fields = vars(facts)
+    # Erasable texts may be gone, so "x" stands in for them. A quorum is taken for granted.
     arguments = (
-        facts.asked()
+        facts.command_arguments()
         | fields
         | dict.fromkeys(facts.erasable, "x")
         | {"rules": rules, "quorate": True}
@@ -101,7 +104,7 @@ def _decide_again(state: State, step: AnyRecorded, rules: Regulation) -> Event |
     # An escalation is decided with the role that escalated, not the role in the disputed matter.
     arguments["role"] = fields.get("escalated_by_role", arguments.get("role"))
     if isinstance(state, Scorecard):
-        state = state.knowing(fields.get("criterion", ""), fields.get("covers"))
+        state = state.with_group(fields.get("criterion", ""), fields.get("covers"))
         points = state.figure(fields.get("criterion", ""), Layer.AGREED)
         arguments |= {"seen": points, "code": fields.get("reprimand_code"), "measured": None}
         arguments["itemises"] = False  # a restatement of the group is an event of its own
@@ -130,12 +133,13 @@ def _decision(kind: str, topic: str) -> Callable[..., Event] | None:
 
 def _void_prerequisite(step: AnyRecorded, former_past: History, valid: History) -> str:
     """Return a message if an event needs a voided event that nothing has replaced; else empty."""
-    providers = {key: r.position for r in former_past for key in gives(r)}
-    lost_keys = providers.keys() - {key for r in valid for key in gives(r)}
+    providers = {key: r.position for r in former_past for key in provided_keys(r)}
+    lost_keys = providers.keys() - {key for r in valid for key in provided_keys(r)}
+    # Fields in `as_known` only record what was known then, so voiding those events breaks nothing.
     loose = [("event", getattr(step.facts, name)) for name in step.facts.as_known]
     for key, reason in (
-        *needs(step, providers),
-        *rested_on(step, is_needed=True, in_scenarios=False),
+        *required_keys(step, providers),
+        *declared_dependencies(step, is_needed=True, in_scenarios=False),
     ):
         if key in lost_keys and key not in loose:
             return both(

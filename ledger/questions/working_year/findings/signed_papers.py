@@ -1,7 +1,9 @@
 """Findings on cited PDF files: faulty signatures, and a number or date that was mistyped.
 
-They depend on certificates, which lie outside the journal, so hearing files do not freeze
-them.
+Events cite source documents ("papers"), which may be attached as digitally signed PDFs. A finding
+reports a breach, and a dossier holds the events of one cluster of units in one season. A hearing
+file freezes the findings of its time, but not these: they depend on certificates, which lie
+outside the journal.
 """
 
 from collections import defaultdict
@@ -22,10 +24,10 @@ from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.findings.finding import Finding
 
 
-def of_signed_papers(
+def signed_paper_findings(
     ledger: Ledger, cut: Cut, dossiers: Sequence[Dossier]
 ) -> Iterator[tuple[Dossier, Finding]]:
-    """Yield one finding for each fault of a paper and each unit whose act cites it."""
+    """Yield one finding for each fault of a paper and each unit whose event cites it."""
     if not dossiers:
         return
     streams = streams_outside_seasons(
@@ -34,19 +36,19 @@ def of_signed_papers(
         {member.unit for dossier in dossiers for member in dossier.members},
     )
     pdfs = cited_pdfs(ledger, dossiers[0].code, cut, streams)
-    key = of_signed_papers, dossiers[0].code
-    faulty = ledger.kept.cached_result(
-        key, lambda: [(c, *f) for c in pdfs for f in _faults(c)], source=pdfs
+    cache_key = signed_paper_findings, dossiers[0].code
+    faults = ledger.cache.cached_result(
+        cache_key, lambda: [(pdf, *fault) for pdf in pdfs for fault in _faults(pdf)], source=pdfs
     )
-    for dossier in dossiers if faulty else ():
-        members, citing = {member.unit for member in dossier.members}, defaultdict(list)
-        for pdf, code, says in faulty:
-            units = units_of(pdf.event)
-            own_units: list[str | None] = [unit for unit in units if unit in members]
-            if not units and pdf.cluster in {None, dossier.cluster.code(1)}:
-                own_units = [None]
-            for unit in own_units if pdf.event.on <= dossier.on else ():
-                citing[code, says, unit].append(pdf.event)
+    if not faults:
+        return
+    for dossier in dossiers:
+        members = {member.unit for member in dossier.members}
+        citing = defaultdict(list)
+        for pdf, code, says in faults:
+            if pdf.event.on <= dossier.on:
+                for unit in _units_concerned(pdf, dossier, members):
+                    citing[code, says, unit].append(pdf.event)
         for (code, says, unit), events in citing.items():
             cites = phrase("Việc của {unit} dẫn {document}", unit=unit, document=says)
             yield dossier, Finding(
@@ -56,10 +58,18 @@ def of_signed_papers(
             )  # fmt: skip
 
 
+def _units_concerned(pdf: CitedPdf, dossier: Dossier, members: set[str]) -> Sequence[str | None]:
+    """Return the members that the citing event is about; [None] stands for the whole cluster."""
+    units = units_of(pdf.event)
+    if not units and pdf.cluster in {None, dossier.cluster.code(1)}:
+        return [None]
+    return [unit for unit in units if unit in members]
+
+
 def streams_outside_seasons(
     regulations: Iterable[str], clusters: Iterable[str], units: Iterable[str]
 ) -> list[str]:
-    """Return the streams on which a season rests, whose papers count as its own."""
+    """Return the streams that a season depends on; their documents count as the season's."""
     return [
         *map(IssuedRegulation.stream_id, regulations),
         *map(Cluster.stream_id, clusters),
@@ -68,7 +78,9 @@ def streams_outside_seasons(
 
 
 def _faults(pdf: CitedPdf) -> Iterator[tuple[str, str]]:
-    verdict, head, title = pdf.report.verdict, pdf.report.head, f"«{pdf.document.printed}»"
+    """Yield (finding code, message) for a faulty signature, and for a mistyped number or date."""
+    verdict, head = pdf.report.verdict, pdf.report.head  # head: the number and date in the PDF
+    title = f"«{pdf.document.printed}»"
     if verdict in FAULTY:
         fault = both(PAPER_VERDICTS[verdict].lower(), english(PAPER_VERDICTS[verdict]).lower())
         says = phrase(

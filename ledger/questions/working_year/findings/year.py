@@ -1,18 +1,23 @@
 """Compute all findings (breaches of the regulation) of a cluster's year, as of a day.
 
+A cluster is a group of competing units, led by a Head and a Deputy. Each unit scores itself on a
+scorecard ("card"); the leaders review it and notify the result; a meeting agrees the scores.
+
 Each function in `PARTS` yields one kind of finding from a dossier, the cluster's events in the
 season. A finding begins on a day, names its events and its clause, and may be cured by a later
-event. It never blocks a command. There is one only where the regulation has the rule, or where
-the records contradict each other.
+event (`cure_fields` picks the first). It never blocks a command. There is one only where the
+regulation has the rule, or where the records contradict each other. Codes such as B.II.2 are
+clauses of the default regulation (the "guidance"), and those such as R-13 are our interpretations
+of it (docs/reference/rulebook.md). A "shipped" regulation is one that comes with the program.
 
-A hearing file "seals" (freezes) the result of `findings_to_seal`. `findings` adjusts that
-result and adds the findings that are never sealed.
+A hearing file, on which the council decides a disagreement, "seals" (freezes) the result of
+`findings_to_seal`. `findings` adjusts that result and adds the findings that are never sealed.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import date
-from itertools import pairwise
+from itertools import filterfalse, pairwise
 
 from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
 from ledger.aggregates.cluster import (
@@ -46,9 +51,9 @@ from ledger.aggregates.scorecard import (
     ScoresAgreed,
     SelfScoreMissing,
     SelfScoreSubmitted,
-    head_alone,
+    head_only_changes,
 )
-from ledger.aggregates.scorecard.movements import keeps_stated
+from ledger.aggregates.scorecard.movements import is_self_score_restatement
 from ledger.aggregates.season import RegulationAdopted
 from ledger.aggregates.unit import UnitDissolved
 from ledger.aggregates.year import DocumentAdopted
@@ -59,16 +64,15 @@ from ledger.kernel.topics import clause_about
 from ledger.kernel.values import ONE_DAY, VIETNAM
 from ledger.projections.versions import FactVersions, is_forestalled
 from ledger.questions.organising.council_size import head_count
-from ledger.questions.organising.in_force import out_of_date_in
-from ledger.questions.quotations import award_named, event_quoted
-from ledger.questions.scoring.notified import corrected_after
+from ledger.questions.organising.outdated_regulation import outdated_periods
+from ledger.questions.quotations import quote_event, translate_award_name
+from ledger.questions.scoring.notified_totals import corrections_after_notice
 from ledger.questions.working_year.dossier import Dossier
 from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
-from ledger.questions.working_year.findings.absences import DISPUTE_ENDS, shared_marked
 from ledger.questions.working_year.findings.awards import (
     awards,
-    by_their_days,
     over_quota,
+    rejudge_by_event_day,
     steps_left_out,
     unequal_ties,
     unflagged_grants,
@@ -86,6 +90,10 @@ from ledger.questions.working_year.findings.meetings import (
     without_session,
 )
 from ledger.questions.working_year.findings.reprimands import reprimands, resized_applications
+from ledger.questions.working_year.findings.unrecorded_steps import (
+    DISPUTE_ENDS,
+    mark_unrecorded_steps,
+)
 from ledger.rulebook.binding import years_later
 from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
@@ -103,28 +111,25 @@ def findings(dossier: Dossier, known_duties: Sequence[Duty] | None = None) -> tu
     Review flags on awards are left out if they only restore an earlier verdict, or if the award
     has no decision. `known_duties` saves computing the duties; pass () to skip their findings.
     """
-    decided_levels = {(r.stream, r.facts.level) for r in dossier.of(AwardDecided, "award")}
-    flags = dossier.of(AwardReviewFlagged, "award")
-    idle = {r.position for r in flags if (r.stream, r.facts.level) not in decided_levels}
-    never_sealed = (f for f in miscounts(dossier) if f.arose_on <= dossier.on)
-    all_findings = (
-        *shared_marked(dossier, by_their_days(dossier, findings_to_seal(dossier, known_duties))),
-        *never_sealed,
-        *as_of_its_day(
-            dossier,
-            [
-                *unflagged_grants(dossier),
-                *corrected_notices(dossier),
-                *resized_applications(dossier),
-            ],
-        ),
+    decided_levels = {(r.stream, r.facts.level) for r in dossier.events_of(AwardDecided, "award")}
+    flags = dossier.events_of(AwardReviewFlagged, "award")
+    undecided_flags = {r.position for r in flags if (r.stream, r.facts.level) not in decided_levels}
+
+    def is_pointless_flag(finding: Finding) -> bool:
+        if finding.code != "MOVED_AFTER_AWARD":
+            return False
+        # A flag that only restores an earlier verdict is cured by an event that it cites itself.
+        return not {*finding.cured_by, *undecided_flags}.isdisjoint(finding.positions)
+
+    rejudged_findings = rejudge_by_event_day(dossier, findings_to_seal(dossier, known_duties))
+    all_findings = [*mark_unrecorded_steps(dossier, rejudged_findings)]
+    # The remaining kinds are never sealed.
+    all_findings += [finding for finding in miscounts(dossier) if finding.arose_on <= dossier.on]
+    all_findings += findings_as_of_day(
+        dossier,
+        [*unflagged_grants(dossier), *corrected_notices(dossier), *resized_applications(dossier)],
     )
-    return tuple(
-        finding
-        for finding in sorted(all_findings, key=_order)
-        if finding.code != "MOVED_AFTER_AWARD"
-        or {*finding.cured_by, *idle}.isdisjoint(finding.positions)
-    )
+    return tuple(filterfalse(is_pointless_flag, sorted(all_findings, key=_order)))
 
 
 def findings_to_seal(
@@ -132,7 +137,7 @@ def findings_to_seal(
 ) -> tuple[Finding, ...]:
     """Return the findings that a hearing file freezes, by the day they arose."""
     all_duties = duties(dossier) if known_duties is None else known_duties
-    return as_of_its_day(
+    return findings_as_of_day(
         dossier,
         [
             *findings_on_duties(all_duties),
@@ -141,7 +146,7 @@ def findings_to_seal(
     )
 
 
-def as_of_its_day(dossier: Dossier, candidates: Iterable[Finding]) -> tuple[Finding, ...]:
+def findings_as_of_day(dossier: Dossier, candidates: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return in order the findings that arose by the dossier's day, citing its regulation."""
     current = [finding for finding in candidates if finding.arose_on <= dossier.on]
     if not dossier.rules.is_shipped:
@@ -157,46 +162,55 @@ def _order(finding: Finding) -> tuple[date, str, str, tuple[int, ...]]:
 
 
 def miscounts(dossier: Dossier) -> Iterator[Finding]:
-    """Sessions and ballots of the council with another size than its own, or without a quorum.
+    """Yield findings on council sessions and ballots with a wrong member count, or no quorum.
 
     A later ballot without a fault cures an earlier one. Hearing files do not seal these findings,
     which depend on other clusters and seasons.
     """
-    events = dossier.of(Event, "meeting", "award", "dispute") if dossier.count_faults else ()
+    if not dossier.count_faults:
+        return
     counts = {
         event.position: count
-        for event in events
+        for event in dossier.events_of(Event, "meeting", "award", "dispute")
         if (count := head_count(event)) and dossier.is_ours(event)
     }
-    faulty = {fault.positions[0] for fault in dossier.count_faults}
-    for fault in (fault for fault in dossier.count_faults if fault.positions[0] in counts):
-        event, on, *_ = counts[fault.positions[0]]
-        unit, subject = None, phrase("Phiên họp ngày {day}", day=on)
-        if Award.owns(event.stream):
-            unit = Award.part(event.stream, "unit")
-            subject = join_messages(
-                ", ", [unit, award_named(event.facts.said.award(event.facts.level))]
-            )
-        elif Dispute.owns(event.stream):
-            unit, code = event.facts.matter.raised_by, event.stream.split("/")[2]
-            subject = both(
-                f"Biểu quyết về {event.facts.matter.words()}", f"Vote on disagreement {code}"
-            )
-        later = (
+    # A fault's first position is that of its session or ballot.
+    faultless = counts.keys() - {fault.positions[0] for fault in dossier.count_faults}
+    for fault in dossier.count_faults:
+        count = counts.get(fault.positions[0])
+        if count is None:  # it is not in this cluster's dossier
+            continue
+        event = count.event
+        unit, label = _unit_and_label_of_vote(event, count.on)
+        repeats = (
             other
             for other in dossier.streams[event.stream]
             if other.subject == event.subject and other.order > event.order
         )
         yield Finding(
-            **fault._replace(says=join_messages(": ", [subject, fault.says]))._asdict(), unit=unit,
-            arose_on=on, rule="R-05" if dossier.rules.is_shipped else "",
-            **cure_fields(other for other in later if other.position in counts.keys() - faulty),
+            code=fault.code, clause=fault.clause, says=join_messages(": ", [label, fault.says]),
+            positions=fault.positions, unit=unit,
+            arose_on=count.on, rule="R-05" if dossier.rules.is_shipped else "",
+            **cure_fields(repeat for repeat in repeats if repeat.position in faultless),
         )  # fmt: skip
+
+
+def _unit_and_label_of_vote(event: AnyRecorded, on: date) -> tuple[str | None, str]:
+    """Return the unit that a ballot concerns (None for a session), and what to call the event."""
+    if Award.owns(event.stream):
+        unit = Award.part(event.stream, "unit")
+        award = translate_award_name(event.facts.display_names.award(event.facts.level))
+        return unit, join_messages(", ", [unit, award])
+    if Dispute.owns(event.stream):
+        code = event.stream.split("/")[2]
+        label = both(f"Biểu quyết về {event.facts.matter.words()}", f"Vote on disagreement {code}")
+        return event.facts.matter.raised_by, label
+    return None, phrase("Phiên họp ngày {day}", day=on)
 
 
 def own_unit(dossier: Dossier) -> Iterator[Finding]:
     """Acts by which a unit decided on its own matter: accepted, always shown (R-12)."""
-    clause = dossier.asked("score.own-unit")
+    clause = dossier.clause_requiring("score.own-unit")
     for stream, history in dossier.streams.items() if clause else ():
         kind = stream.partition("/")[0]
         if kind not in {"scorecard", "award", "dispute"}:
@@ -212,30 +226,30 @@ def own_unit(dossier: Dossier) -> Iterator[Finding]:
                 says=phrase(
                     "{unit} ({role}) quyết định việc của chính mình: {event}",
                     unit=author.body, role=phrase(author.role.viet),
-                    event=event_quoted(recorded.facts),
+                    event=quote_event(recorded.facts),
                 ),
                 unit=author.body, positions=(recorded.position,), arose_on=recorded.on,
             )  # fmt: skip
 
 
 def without_deputy(dossier: Dossier) -> Iterator[Finding]:
-    """Cards moved in the review by the Head without the Deputy (B.II.2, R-03).
+    """Yield findings on points that the Head changed in review without the Deputy (B.II.2, R-03).
 
     Cured when the Deputy confirms the changes, or closes the review together with the Head.
     """
-    if not (dossier.rules.scoring.review and dossier.asked("score.review")):
+    if not (dossier.rules.scoring.review and dossier.clause_requiring("score.review")):
         return
     for unit in dossier.members:
         stream = Scorecard.stream_id(dossier.code, unit.unit)
-        alone, joined_by, _ = head_alone(
+        alone, confirmations, _unconfirmed = head_only_changes(
             [
-                *dossier.of(CriterionAdjusted, stream),
-                *dossier.of(ReprimandApplied, stream),
-                *dossier.of(ReviewCompleted, stream),
-                *dossier.of(ChangesConfirmed, stream),
+                *dossier.events_of(CriterionAdjusted, stream),
+                *dossier.events_of(ReprimandApplied, stream),
+                *dossier.events_of(ReviewCompleted, stream),
+                *dossier.events_of(ChangesConfirmed, stream),
             ]
         )
-        if not dossier.rules.is_shipped:  # there a cluster may do without a Deputy
+        if not dossier.rules.is_shipped:  # other regulations allow a cluster without a Deputy
             alone = tuple(r for r in alone if dossier.cluster.holder("DEPUTY", r.on, dossier.code))
         if not alone:
             continue
@@ -247,7 +261,7 @@ def without_deputy(dossier: Dossier) -> Iterator[Finding]:
                 count=len(alone), unit=unit.unit,
             ),
             unit=unit.unit, positions=tuple(r.position for r in alone),
-            arose_on=min(r.on for r in alone), **cure_fields(joined_by),
+            arose_on=min(r.on for r in alone), **cure_fields(confirmations),
         )  # fmt: skip
 
 
@@ -255,16 +269,19 @@ def moved_after_notice(dossier: Dossier) -> Iterator[Finding]:
     """Points that the cluster changed after the notice, without a new notice (B.II.2, R-13)."""
     for unit in dossier.members if dossier.notice_clause else ():
         stream = Scorecard.stream_id(dossier.code, unit.unit)
-        notices = list(dossier.of(ResultNotified, stream))
+        notices = list(dossier.events_of(ResultNotified, stream))
         if not notices:
             continue
-        first = notices[0].facts.told
+        first = notices[0].facts.told  # the position of the event whose result was notified
         moves: list[AnyRecorded] = [
-            *dossier.of(CriterionAdjusted, stream),
-            *dossier.of(ReprimandApplied, stream),
+            *dossier.events_of(CriterionAdjusted, stream),
+            *dossier.events_of(ReprimandApplied, stream),
         ]
+        # Leave out adjustments that change nothing, or only keep the points after a correction.
         moves = [
-            event for event in moves if not (is_forestalled(event) or keeps_stated(event.facts))
+            event
+            for event in moves
+            if not (is_forestalled(event) or is_self_score_restatement(event.facts))
         ]
         after = sorted(
             (event for event in moves if event.position > first), key=lambda event: event.position
@@ -274,7 +291,7 @@ def moved_after_notice(dossier: Dossier) -> Iterator[Finding]:
         anew = [event for event in notices if event.facts.told >= after[-1].position]
         agreements = [
             event
-            for event in dossier.of(ScoresAgreed, stream)
+            for event in dossier.events_of(ScoresAgreed, stream)
             if event.position > after[-1].position
         ]
         yield Finding(
@@ -289,12 +306,15 @@ def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
     """Yield findings on notified totals that a correction changed, without a new notice."""
     for unit in dossier.members if dossier.notice_clause else ():
         stream = Scorecard.stream_id(dossier.code, unit.unit)
-        card, notices = dossier.with_errors.get(stream, ()), [*dossier.of(ResultNotified, stream)]
+        card = dossier.with_errors.get(stream, ())
+        notices = [*dossier.events_of(ResultNotified, stream)]
         for notice in reversed(notices) if card else ():
-            if not (changes := corrected_after(notice, card)):
+            if not (changes := corrections_after_notice(notice, card)):
                 continue
-            old_total = (FactVersions(card).first_told(notice) or notice).facts.total
-            anew: list[AnyRecorded] = [*notices, *dossier.of(ScoresAgreed, stream)]
+            old_total = (
+                FactVersions(card).original_if_figures_changed(notice) or notice
+            ).facts.total
+            anew: list[AnyRecorded] = [*notices, *dossier.events_of(ScoresAgreed, stream)]
             yield Finding(
                 code="MOVED_AFTER_NOTICE", clause=dossier.notice_clause, rule="R-13",
                 unit=unit.unit,
@@ -312,28 +332,34 @@ def corrected_notices(dossier: Dossier) -> Iterator[Finding]:
 
 def missing_cards(dossier: Dossier) -> Iterator[Finding]:
     """Units that sent no self-score, as the cluster recorded it (B.II.1, R-11)."""
-    for recorded in dossier.of(SelfScoreMissing, "scorecard") if dossier.self_score_clause else ():
+    for recorded in (
+        dossier.events_of(SelfScoreMissing, "scorecard") if dossier.self_score_clause else ()
+    ):
         unit = recorded.stream.split("/")[2]
-        scores = [r for r in dossier.of(SelfScoreSubmitted, recorded.stream) if not r.facts.unsent]
+        scores = [
+            submission
+            for submission in dossier.events_of(SelfScoreSubmitted, recorded.stream)
+            if not submission.facts.unsent
+        ]
         yield Finding(
             code="NO_SELF_SCORE", clause=dossier.self_score_clause, rule="R-11",
             says=phrase("{unit} không gửi điểm tự chấm", unit=unit),
             unit=unit, positions=(recorded.position,), arose_on=recorded.on,
-            **cure_fields(r for r in scores if r.order > recorded.order),
+            **cure_fields(submission for submission in scores if submission.order > recorded.order),
         )  # fmt: skip
 
 
 def not_agreed(dossier: Dossier) -> Iterator[Finding]:
-    """Cards that the conference was held on without their scores being agreed (B.II.4, R-14)."""
+    """Yield findings on scores not yet agreed when the year-end conference met (B.II.4, R-14)."""
     conference = dossier.conference
-    session = conference.held if conference else None
+    session = conference.held_event if conference else None
     if session is None or not dossier.agreement_clause:
         return
     day = session.facts.held_on
     for unit in dossier.members_on(day):
-        if unit in dossier.without_card:
+        if unit in dossier.units_without_card:
             continue
-        agreements = list(dossier.of(ScoresAgreed, Scorecard.stream_id(dossier.code, unit)))
+        agreements = list(dossier.events_of(ScoresAgreed, Scorecard.stream_id(dossier.code, unit)))
         if any(r.on <= day for r in agreements):
             continue
         yield Finding(
@@ -361,9 +387,12 @@ def no_preparatory(dossier: Dossier) -> Iterator[Finding]:
 
 
 def disagreements(dossier: Dossier) -> Iterator[Finding]:
-    """Disagreements not reported to the council in time, or decided without notice (A.I.3)."""
+    """Yield findings on disagreements not escalated in time, and on their decisions.
+
+    A council's decision is reported if it is flawed, or not notified by its own day (A.I.3).
+    """
     conference = dossier.conference
-    session = conference.held if conference else None
+    session = conference.held_event if conference else None
     for stream, history in dossier.streams.items():
         if not Dispute.owns(stream):
             continue
@@ -371,9 +400,9 @@ def disagreements(dossier: Dossier) -> Iterator[Finding]:
         if opening is None or not dossier.is_ours(opening):
             continue
         code = stream.split("/")[2]
-        if session is not None and dossier.asked("dispute.council"):
+        if session is not None and dossier.clause_requiring("dispute.council"):
             yield from _not_escalated(code, opening, history, session)
-        if dossier.asked("dispute.notice"):
+        if dossier.clause_requiring("dispute.notice"):
             yield from _not_notified(code, history)
         yield from _flawed_decisions(dossier, code, history)
 
@@ -438,7 +467,7 @@ def _flawed_decisions(
 
     One that departs from the vote is found under every regulation, whichever was recorded first.
     """
-    council_clause = dossier.asked("dispute.council")
+    council_clause = dossier.clause_requiring("dispute.council")
     quorum_clause = dossier.rules.council.clause if dossier.rules.council else None
     ballot: CouncilBallotRecorded | None = None
     decision: CouncilDecisionIssued | None = None
@@ -459,6 +488,8 @@ def _flawed_decisions(
                 ]
             case _:
                 pass
+        # Notice to the parties is checked by `_not_notified`. Without a clause on the council's
+        # decisions, only a missing quorum or a departure from the vote is a defect.
         defects = [
             flaw for flaw in dict.fromkeys(flaws)
             if flaw != "PARTY_NOT_TOLD"
@@ -483,7 +514,7 @@ def ended_members(dossier: Dossier) -> Iterator[Finding]:
 
     Recording that the unit left cures the finding. If it left by its last day, there is none.
     """
-    for dissolution in dossier.of(UnitDissolved, "unit"):
+    for dissolution in dossier.events_of(UnitDissolved, "unit"):
         unit, after = dissolution.stream.split("/")[1], dissolution.facts.to_day + ONE_DAY
         beyond = [
             membership
@@ -501,7 +532,7 @@ def ended_members(dossier: Dossier) -> Iterator[Finding]:
             ),
             unit=unit, positions=(dissolution.position,), arose_on=after,
             **cure_fields(
-                event for event in dossier.of(MemberLeft, "cluster")
+                event for event in dossier.events_of(MemberLeft, "cluster")
                 if event.facts.unit == unit and event.facts.to_day >= after
             ),
         )  # fmt: skip
@@ -510,16 +541,16 @@ def ended_members(dossier: Dossier) -> Iterator[Finding]:
 def without_cluster(dossier: Dossier) -> Iterator[Finding]:
     """Yield findings on units left without a cluster when theirs was dissolved (A.I.1, R-01)."""
     last = dossier.cluster.to_day
-    if last is None or not dossier.asked("cluster.members"):
+    if last is None or not dossier.clause_requiring("cluster.members"):
         return
     after = last + ONE_DAY
-    (dissolution,) = dossier.of(ClusterDissolved, "cluster")
+    (dissolution,) = dossier.events_of(ClusterDissolved, "cluster")
     last_days = {
         event.stream.split("/")[1]: event.facts.to_day
-        for event in dossier.of(UnitDissolved, "unit")
+        for event in dossier.events_of(UnitDissolved, "unit")
     }
     all_admissions = [
-        event for event in dossier.elsewhere if isinstance(event.facts, MemberAdmitted)
+        event for event in dossier.other_clusters_events if isinstance(event.facts, MemberAdmitted)
     ]
     for unit in dossier.cluster.roster(last):
         admissions = [
@@ -527,12 +558,9 @@ def without_cluster(dossier: Dossier) -> Iterator[Finding]:
             if event.facts.unit == unit
             and (event.facts.to_day is None or event.facts.to_day >= after)
         ]  # fmt: skip
-        at_once = any(event.facts.from_day <= after for event in admissions)
-        if (
-            at_once
-            or last_days.get(unit, after) < after
-            or not dossier.starts_on <= after <= dossier.ends_on
-        ):
+        moved_at_once = any(event.facts.from_day <= after for event in admissions)
+        unit_has_ended = last_days.get(unit, after) < after
+        if moved_at_once or unit_has_ended or not dossier.starts_on <= after <= dossier.ends_on:
             continue
         yield Finding(
             code="WITHOUT_CLUSTER", clause=clause_about("cluster.members"), rule="R-01",
@@ -556,8 +584,8 @@ def long_terms(dossier: Dossier) -> Iterator[Finding]:
         return
     years = dossier.rules.leadership.term_years
     conference = dossier.conference.day if dossier.conference else None
-    closing = conference or dossier.ends_on.replace(day=1)
-    for assignment in dossier.of(LeadershipAssigned, "cluster"):
+    closing = conference or dossier.ends_on.replace(day=1)  # else the start of the last month
+    for assignment in dossier.events_of(LeadershipAssigned, "cluster"):
         unit, role, term = assignment.facts.unit, assignment.facts.role, assignment.facts
         if not dossier.starts_on <= term.from_day <= dossier.ends_on:
             continue
@@ -566,7 +594,7 @@ def long_terms(dossier: Dossier) -> Iterator[Finding]:
         if term.to_day <= last:
             continue
         endings = [
-            event for event in dossier.of(LeadershipEnded, "cluster")
+            event for event in dossier.events_of(LeadershipEnded, "cluster")
             if (event.facts.unit, event.facts.role, event.facts.season) == (unit, role, term.season)
             and event.order > assignment.order and term.from_day <= event.facts.to_day <= last
         ]  # fmt: skip
@@ -588,20 +616,24 @@ def regulation_out_of_date(dossier: Dossier) -> Iterator[Finding]:
 
     The finding ends when the season adopts another regulation from the first such day on.
     """
-    adoptions = list(dossier.of(RegulationAdopted, "season"))
-    for stretch in out_of_date_in(dossier.season, dossier.by_id, dossier.successors):
+    adoptions = list(dossier.events_of(RegulationAdopted, "season"))
+    for stretch in outdated_periods(dossier.season, dossier.regulation_by_id, dossier.successors):
         causes = [r for r in adoptions if r.facts.from_day == stretch.adopted_from]
         yield Finding(
             code="REGULATION_OUT_OF_DATE",
             clause=clause_about("council.standing-body"), rule="R-32",
-            says=stretch.late.words(),
+            says=stretch.expiry.words(),
             positions=tuple(r.position for r in causes), arose_on=stretch.from_day,
         )  # fmt: skip
 
 
 def days_of_another_year(dossier: Dossier) -> Iterator[Finding]:
     """Rules of the cluster whose last day for self-scores is of another year (B.II.1, R-11)."""
-    adoptions = [r for r in dossier.of(DocumentAdopted, "year") if r.facts.kind == "REGULATION"]
+    adoptions = [
+        adoption
+        for adoption in dossier.events_of(DocumentAdopted, "year")
+        if adoption.facts.kind == "REGULATION"
+    ]
     for count, recorded in enumerate(adoptions, start=1):
         last_day = recorded.facts.self_score_due
         if last_day is None or dossier.starts_on <= last_day <= dossier.ends_on:
@@ -621,10 +653,10 @@ def days_of_another_year(dossier: Dossier) -> Iterator[Finding]:
 
 def rotation(dossier: Dossier) -> Iterator[Finding]:
     """The same unit leading again, where the guidance has units take turns (A.I.2, R-02)."""
-    if not dossier.asked("cluster.rotation"):
+    if not dossier.clause_requiring("cluster.rotation"):
         return
-    remark = phrase(" ({remark})", remark=AGAIN) if dossier.rules.is_shipped else ""
-    terms = sorted(dossier.of(LeadershipAssigned, "cluster"), key=lambda r: r.facts.from_day)
+    remark = phrase(" ({remark})", remark=ROTATION_REMARK) if dossier.rules.is_shipped else ""
+    terms = sorted(dossier.events_of(LeadershipAssigned, "cluster"), key=lambda r: r.facts.from_day)
     for role, name in VIET_LEADS.items():
         of_role = [r for r in terms if r.facts.role == role]
         for before, after in pairwise(of_role):
@@ -652,23 +684,35 @@ def sessions(dossier: Dossier) -> Iterator[Finding]:
     if rule is None:
         return
     due = {kind: dossier.due(code) for code, kind in CONFERENCES.items() if dossier.deadline(code)}
-    recorded = {s.kind for s in dossier.sittings if s.held}
+    recorded = {sitting.kind for sitting in dossier.sittings if sitting.held_event}
 
     def asked_from(day: date) -> int:
         """Return how many conferences are required if the ledger began on `day`."""
         in_all = rule.per_year if day <= dossier.ends_on else min(rule.per_year, len(due))
-        return in_all - sum(
-            when is None
-            or not dossier.cluster.stood(when.last)
+        excused_count = sum(
+            when is None  # it has no day in this season
+            or not dossier.cluster.existed_on(when.last)
             or (when.boundary < day and kind not in recorded)
             for kind, when in due.items()
         )
+        return in_all - excused_count
 
     required_count = asked_from(dossier.kept_from or date.min)
-    conferences = [s for s in dossier.sittings if s.kind in CONFERENCES.values() and s.valid]
-    thematic = [s for s in dossier.sittings if s.kind is MeetingKind.THEMATIC and s.valid]
+    conferences = [
+        sitting
+        for sitting in dossier.sittings
+        if sitting.kind in CONFERENCES.values() and sitting.quorate_event
+    ]
+    thematic = [
+        sitting
+        for sitting in dossier.sittings
+        if sitting.kind is MeetingKind.THEMATIC and sitting.quorate_event
+    ]
     thematic = thematic[: max(rule.per_year - len(due), 0)]
-    count = len({s.kind for s in conferences}) + len(thematic)  # held again is not another one
+    count = len({sitting.kind for sitting in conferences}) + len(
+        thematic
+    )  # held again is not another one
+    # The count is final once the season and every deadline, even an extended one, have passed.
     last = max([dossier.ends_on, *(when.special or when.boundary for when in due.values() if when)])
     if dossier.on > last and count < required_count:
         yield Finding(
@@ -677,12 +721,16 @@ def sessions(dossier: Dossier) -> Iterator[Finding]:
                 "Trong năm chỉ họp {count} trên {asked} hội nghị của cụm, khối",
                 count=count, asked=required_count,
             ),
-            positions=tuple(s.held.position for s in (*conferences, *thematic) if s.held),
-            arose_on=last + ONE_DAY, before_ledger=count >= asked_from(dossier.knows_from),
+            positions=tuple(
+                sitting.held_event.position
+                for sitting in (*conferences, *thematic)
+                if sitting.held_event
+            ),
+            arose_on=last + ONE_DAY, before_ledger=count >= asked_from(dossier.complete_from),
         )  # fmt: skip
 
 
-AGAIN = phrase("luân phiên không được quy định cụ thể; ghi để biết")
+ROTATION_REMARK = phrase("luân phiên không được quy định cụ thể; ghi để biết")
 
 PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
     quorum, against_concurrence, absences, composition, contents, without_session,
@@ -692,4 +740,4 @@ PARTS: tuple[Callable[[Dossier], Iterator[Finding]], ...] = (
     off_tariff, grades,
     sessions,
 )  # fmt: skip
-"""The findings of the guidance, part by part."""
+"""The checks whose findings a hearing file seals."""
