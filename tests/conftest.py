@@ -36,6 +36,7 @@ from tests.season.excuses import Excuse
 from tests.season.not_played import NOT_REACHED
 from tests.seeds import EXCUSED, MENDED, REACHED, check_pins, rotate
 from tests.selection import check_mission, mark_slow, sort_longest_first
+from tests.timing import Timing
 
 __all__ = ["every_refusal_is_read"]
 
@@ -78,6 +79,8 @@ def pytest_configure(config: pytest.Config) -> None:
     hypothesis.settings.load_profile("repeatable")
     if (minutes := config.getoption("explore")) is not None:
         config.pluginmanager.register(Exploring(minutes, seed or "0"))
+    if (times := config.getoption("times")) is not None:
+        config.pluginmanager.register(Timing(times))
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -103,6 +106,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--every-act", action="store_true", help=says)
     says = "run resting tests for so many minutes, in the order that --hypothesis-seed gives"
     parser.addoption("--explore", type=float, metavar="MINUTES", help=says)
+    says = "append each test's CPU and elapsed seconds to this CSV file"
+    parser.addoption("--times", type=Path, metavar="FILE", help=says)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
