@@ -14,8 +14,9 @@ QUICK := not slow and not browser
 # «make explore»: how long it runs, and the seed of its order, walks and examples. ONLY: some tests.
 MINUTES ?= 30
 SEED    ?= $(shell date +%s)
-# «make bench»: where it keeps the release that it compares with.
-AGAINST := .bench-against
+# «make bench»: the commit that it compares with, and where it keeps that.
+BASELINE := fb6a39dc
+AGAINST  := .bench-against
 
 # The tests start the program hundreds of times; without saved bytecode, each start compiles it.
 unexport PYTHONDONTWRITEBYTECODE
@@ -85,8 +86,8 @@ tables: setup ## read 2,250 generated tables and check 500 summaries (xlsx, docx
 # The earlier release is installed with our Python, so that only the code differs.
 bench: setup ## count statements, rows and calls against bench/counts.toml, and compare times with an earlier release
 	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
-	git -C $(AGAINST) cat-file -e ac080052 || git -C $(AGAINST) fetch -q
-	git -C $(AGAINST) checkout -q ac080052
+	git -C $(AGAINST) cat-file -e $(BASELINE) || git -C $(AGAINST) fetch -q
+	git -C $(AGAINST) checkout -q $(BASELINE)
 	PATH="$(CURDIR)/.venv/bin:$$PATH" $(MAKE) -C $(AGAINST) setup
 	$(PYTHON) -m bench --against $(AGAINST)
 

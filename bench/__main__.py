@@ -45,39 +45,39 @@ def main() -> int:
             for worker in filter(None, (ours, theirs)):
                 worker("close")
             if faults:
-                print(f"  KHÔNG ĐẠT: {'; '.join(faults)}")
+                print(f"  FAILED: {'; '.join(faults)}")
                 failed.append(name)
     if given.write:
         judging.write({name: committed[name] for name in DEFAULT if name in committed})
     seconds = time.monotonic() - began
-    print(f"\n{len(names)} số đo trong {seconds:.0f} giây, {len(failed)} không đạt", *failed)
+    print(f"\n{len(names)} figures in {seconds:.0f} s, {len(failed)} failed", *failed)
     return 1 if failed else 0
 
 
 def _arguments() -> tuple[argparse.Namespace, list[str]]:
     """Return the options, and the names of the figures to measure."""
-    parser = argparse.ArgumentParser(prog="python -m bench", description="Đo tốc độ của sổ cái")
-    parser.add_argument("names", nargs="*", metavar="TÊN", help="phần đầu tên những số đo cần đo")
+    parser = argparse.ArgumentParser(prog="python -m bench", description="Measure speed")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="the start of figures' names")
     mode = parser.add_mutually_exclusive_group()
-    mode.add_argument("--counts", action="store_true", help="chỉ đếm, không đo thời gian")
-    mode.add_argument("--write", action="store_true", help="chỉ đếm, rồi ghi vào counts.toml")
+    mode.add_argument("--counts", action="store_true", help="count, but do not time")
+    mode.add_argument("--write", action="store_true", help="only count, and rewrite counts.toml")
     mode.add_argument(
-        "--against", metavar="THƯ_MỤC", help="bản mã nguồn khác để so thời gian",
+        "--against", metavar="DIR", help="another checkout to compare times with",
         type=lambda checkout: Path(checkout, ".venv/bin/python").absolute(),
     )  # fmt: skip
     given = parser.parse_args()
     if given.against and not given.against.exists():
-        parser.error(f"chưa có {given.against}; hãy chạy «make setup» ở bản đó")
+        parser.error(f"{given.against} is missing; run «make setup» in that checkout")
     known = DEFAULT if given.counts or given.write else FIGURES
     for start in given.names:
         if not any(name.startswith(start) for name in known):
-            parser.error(f"không có số đo nào tên «{start}…»; có: {', '.join(known)}")
+            parser.error(f"no figure's name begins with «{start}»; there are: {', '.join(known)}")
     return given, [name for name in known if name.startswith(tuple(given.names))] or [*DEFAULT]
 
 
 def _print_counts(counts: Counts, committed: Counts) -> None:
     change = {kind: f" ({counts.get(kind, 0) / n - 1:+.1%})" for kind, n in committed.items() if n}
-    cells = (f"{counts[k]:,} {says}{change.get(k, '')}" for k, says in KINDS.items() if k in counts)
+    cells = (f"{counts[kind]:,} {kind}{change.get(kind, '')}" for kind in KINDS if kind in counts)
     print(f"  {'; '.join(cells)}", flush=True)
 
 
@@ -89,19 +89,19 @@ def _time_faults(name: str, ours: Ask, theirs: Ask | None) -> list[str]:
     times = _in_turns([*checkouts, *references], figure.turns)
     cells = [f"{median(times[0]) * 1000:,.1f} ms"]
     for reference, seconds in zip(figure.references, times[len(checkouts) :], strict=True):
-        aim = f" (hướng tới ≤ {reference.aim:.2g})" if reference.aim else ""
+        aim = f" (aim ≤ {reference.aim:.2g})" if reference.aim else ""
         cells.append(f"{_ratio(times[0], seconds) * reference.share:.3g} × {reference.says}{aim}")
     print(f"  {'; '.join(cells)}")
 
     def compared(both: Sequence[Sequence[float]]) -> float:
         ratio = _ratio(both[0], both[1])
-        print(f"  {ratio:.2f} × bản kia (hướng tới ≤ 1.15, giới hạn {SLOWER})", flush=True)
+        print(f"  {ratio:.2f} × the other checkout (aim ≤ 1.15, limit {SLOWER})", flush=True)
         return ratio
 
     if theirs and judging.is_slower(
         compared(times), lambda: compared(_in_turns(checkouts, figure.turns))
     ):
-        return ["chậm hơn bản kia trong cả hai lần đo"]
+        return ["slower than the other checkout in both measurements"]
     return []
 
 
@@ -133,7 +133,7 @@ def _worker(python: Path) -> Iterator[Ask]:
             def ask(*call: object) -> object:
                 print(json.dumps(call), file=process.stdin, flush=True)
                 if not (answer := process.stdout and process.stdout.readline()):
-                    sys.exit(f"{python} không đo được: {call}")
+                    sys.exit(f"{python} could not measure {call}")
                 return json.loads(answer)
 
             ask("close")  # waits until it has started

@@ -20,8 +20,8 @@ from urllib.parse import urlencode
 
 from api.sign_in.sessions import COOKIE
 from bench.bare import bare_seconds
-from bench.moved import sessions
 from bench.season import YEAR, Served, leaves, person, served
+from ledger.accounts import sessions
 
 _BARE_LOOPS = 80
 _IDLE = 4.0
@@ -89,22 +89,22 @@ def work(browser: Browser, rng: Random, pause: float) -> None:
     card = f"/seasons/{YEAR}/units/{unit}/scorecard"
     form = _FORM.format(unit=unit)
     for sending in range(2):
-        browser.ask("mở phiếu", f"{form}?season={YEAR}&unit={unit}")
+        browser.ask("open the sheet", f"{form}?season={YEAR}&unit={unit}")
         time.sleep(rng.uniform(0, pause))
-        wrong = browser.ask("kiểm tra phiếu có lỗi", form, _fields(unit, rng, wrong=True))
+        wrong = browser.ask("check a faulty sheet", form, _fields(unit, rng, wrong=True))
         if "999,00 điểm nằm ngoài khoảng" not in _text(wrong):
-            day.odd.append(f"không nói chỗ sai: {_text(wrong)[:300]}")
+            day.odd.append(f"the fault is not named: {_text(wrong)[:300]}")
         time.sleep(rng.uniform(0, pause))
-        checked = browser.ask("kiểm tra phiếu", form, _fields(unit, rng))
+        checked = browser.ask("check the sheet", form, _fields(unit, rng))
         time.sleep(rng.uniform(0, pause))
         version = _VERSION.search(checked)
         confirmed = {"_do": "record", "_version": version[1] if version else ""}
-        receipt = browser.ask("ghi vào sổ", browser.at, confirmed)
+        receipt = browser.ask("record", browser.at, confirmed)
         if "Đã ghi vào sổ" in receipt:
             day.recorded[unit] += 1
         else:
-            day.odd.append(f"chưa ghi lần {sending + 1}: {_text(receipt)[:300]}")
-        browser.ask("xem phiếu của mình", card)
+            day.odd.append(f"submission {sending + 1} was not recorded: {_text(receipt)[:300]}")
+        browser.ask("view the scorecard", card)
 
 
 def _fields(unit: str, rng: Random, *, wrong: bool = False) -> dict[str, str]:
@@ -146,15 +146,15 @@ def main() -> int:
             thread.join()
         took = time.perf_counter() - began
         whole = sorted(t for times in day.waited.values() for t in times)
-        print(f"{given.units} đơn vị, {len(whole):,} trang trong {took:.0f} giây")
-        for what, times in {**day.waited, "tất cả": whole}.items():
+        print(f"{given.units} units, {len(whole):,} pages in {took:.0f} s")
+        for what, times in {**day.waited, "all": whole}.items():
             print(f"  {what:<24}{_late(times, 0.5):5.2f} s, 95 %: {_late(times, 0.95):5.2f} s")
         for unit in office.units:
             if (many := day.recorded[unit]) != 2:  # noqa: PLR2004 — sent, and corrected
-                day.odd.append(f"{unit}: ghi {many} lần")
+                day.odd.append(f"{unit}: recorded {many} times")
         print(*day.odd[:20], sep="\n")
         loops = _late(whole, 0.95) / bare_seconds()
-        print(f"95 %: {loops:.0f} lần vòng trần, giới hạn {_BARE_LOOPS}")
+        print(f"95 %: {loops:.0f} bare loops, limit {_BARE_LOOPS}")
         return 1 if day.odd or loops > _BARE_LOOPS else 0
 
 

@@ -15,8 +15,8 @@ from ledger.public import signals
 from ledger.questions.working_year.calendar import findings_of_season
 
 Work = Callable[[Stage], Steps]
-_TENTH, _BARE_READ = "1/10 số đơn vị", "đọc và giải mã trần"
-_ONE, _ENGINE = "một máy khách", "riêng lõi sổ cái"
+_TENTH, _BARE_READ = "a tenth of the units", "a bare read and decode"
+_ONE, _ENGINE = "one client", "the engine alone"
 
 
 class Reference(NamedTuple):
@@ -61,21 +61,21 @@ def _view(path: str, which: Invented, says: str, aim: float) -> Figure:
 DEFAULT = {
     "act-on-long-stream": Figure(
         deciding.on_long_stream,
-        [Reference("get + save của thư viện", deciding.stock_get_and_save, 1.4)],
+        [Reference("a stock get and save", deciding.stock_get_and_save, 1.4)],
     ),
     "act-on-known-stream": Figure(deciding.on_known_stream, []),
     "act-of-many-lines": Figure(
         deciding.many_lines,
-        [Reference("ghi từng dòng", deciding.line_by_line, 1 / 15, 1 / CLUSTER_OF)],
+        [Reference("line by line", deciding.line_by_line, 1 / 15, 1 / CLUSTER_OF)],
         turns=5,
     ),
     "explanation": _question(Asked.explanations, _BARE_READ, Asked.whole_cards, 2),
-    "eligibility": _question(Asked.verdicts, "đọc một dòng", Asked.rows, 3),
+    "eligibility": _question(Asked.verdicts, "reading one row", Asked.rows, 3),
     "past-standings": _question(Asked.past_standings, _BARE_READ, Asked.all_cards, 1.3),
     "rebuild": Figure(
         rebuilding.in_process,
         [
-            Reference("đọc, giải mã và COPY trần", rebuilding.bare, 2),
+            Reference("a bare read, decode and COPY", rebuilding.bare, 2),
             Reference("ProjectionRunner", rebuilding.stock_runner, 1 / 25, rebuilding.SHARE),
         ],
         turns=3,
@@ -84,34 +84,34 @@ DEFAULT = {
     ),
     "verify": Figure(
         verifying.in_process,
-        [Reference("chỉ kiểm chữ ký", verifying.signatures_alone, 0.83, verifying.SHARE)],
+        [Reference("the signatures alone", verifying.signatures_alone, 0.83, verifying.SHARE)],
         turns=3,
         warming=0,
         counted=verifying.as_program,
     ),
     "own-files": Figure(
         partial(own_files.loading, 4),
-        [Reference("1/4 số đơn vị", partial(own_files.loading, 1), 4.8)],
+        [Reference("a quarter of the units", partial(own_files.loading, 1), 4.8)],
         turns=3,
         warming=1,
     ),
     "load": Figure(
-        loading.flat_year, [Reference("save của thư viện", loading.stock_save)], turns=3, warming=1
+        loading.flat_year, [Reference("a stock save", loading.stock_save)], turns=3, warming=1
     ),
     "first-view-of-unit": _view(views.UNIT_PAGE, "large", _TENTH, 2),
     "first-view-of-season": _view(views.SEASON_PAGE, "large", _TENTH, 3),
     "first-view-of-hearing": _view(views.HEARING, "large", _TENTH, 2),
-    "tenth-season": _view(views.SEASON_PAGE, "old", "năm đầu", 1.3),
+    "tenth-season": _view(views.SEASON_PAGE, "old", "the first season", 1.3),
     # These come last, because their services run until the end.
     "act-over-http": Figure(
         partial(load, serving.self_score, 1, requests=1),
-        [Reference("vòng trần", _bare)],
+        [Reference("a bare loop", _bare)],
         turns=20,
         counted=partial(serving.in_process, 1),
     ),
     "acts-beside-readers": Figure(
         serving.beside_readers,
-        [Reference("không ai xem", partial(load, serving.self_score, MANY), 1.5)],
+        [Reference("no readers", partial(load, serving.self_score, MANY), 1.5)],
         turns=3,
         warming=1,
         counted=partial(serving.in_process, 10, read=True),
@@ -124,7 +124,7 @@ BY_NAME = {
     "signals": Figure(
         partial(of_season, signals, "large"),
         [
-            Reference("các phát hiện", partial(of_season, findings_of_season, "large"), 3),
+            Reference("the findings", partial(of_season, findings_of_season, "large"), 3),
             Reference(_TENTH, partial(of_season, signals, "small"), 12),
         ],
         turns=5,

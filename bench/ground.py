@@ -56,11 +56,11 @@ def ground() -> Iterator[Ground]:
     """Yield a fresh server with an empty ledger; its files are removed in the end."""
     with run_directory() as directory, embedded(directory, settings=_SETTINGS) as owner:
         if (kind := _filesystem(directory)) in _IN_MEMORY:
-            says = f"{directory} nằm trong bộ nhớ ({kind}); hãy đặt THIDUA_DATA lên đĩa"
+            says = f"{directory} is in memory ({kind}); put THIDUA_DATA on a disk"
             raise NotDurable(says)
         with psycopg.connect(owner, autocommit=True) as connection:
             if connection.execute("show fsync").fetchone() != ("on",):
-                raise NotDurable("fsync đang tắt; không số đo nào có nghĩa")
+                raise NotDurable("fsync is off, so no figure would mean anything")
         yield _ready(Ground(directory, owner))
 
 
@@ -121,7 +121,7 @@ def journal(of: Ground) -> Iterator[Journal]:
     promised = SignedEntries(KEYS.app, Promises(of.directory / "promises"))
     step = ReadModelsInStep(PROJECTIONS)
     recorder = LedgerRecorder(
-        LedgerDatastore(of.service), step, promised, **read_check.arguments(of.directory)
+        LedgerDatastore(of.service), step, promised, checked=read_check.against_log(of.directory)
     )
     with collecting_rarely(), contextlib.closing(recorder):
         yield Journal(recorder)

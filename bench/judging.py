@@ -7,13 +7,7 @@ from pathlib import Path
 COMMITTED = Path(__file__).with_name("counts.toml")
 ROOM_PERCENT = 10
 SLOWER = 1.5
-KINDS = {
-    "statements": "câu lệnh",
-    "rows": "dòng",
-    "buffers": "trang đệm",
-    "calls": "lời gọi",
-    "megabytes": "MB",
-}
+KINDS = ("statements", "rows", "buffers", "calls", "megabytes")
 Counts = Mapping[str, int]
 _HEAD = "# Written by `python -m bench --write`. A commit that raises a count says why.\n"
 
@@ -21,13 +15,13 @@ _HEAD = "# Written by `python -m bench --write`. A commit that raises a count sa
 def count_faults(counts: Counts, committed: Counts | None) -> list[str]:
     """Return, in words, each count that exceeds its room or that only one side has."""
     if committed is None:
-        return [f"chưa có trong {COMMITTED.name}"]
+        return [f"missing in {COMMITTED.name}"]
     faults = []
-    for kind, says in KINDS.items():
+    for kind in KINDS:
         now, before = counts.get(kind, 0), committed.get(kind, 0)
         # A count that falls to nothing means that the counting is broken.
         if now * 100 > before * (100 + ROOM_PERCENT) or (before and not now):
-            faults.append(f"{says}: {now:,}, đã ghi {before:,}")
+            faults.append(f"{kind}: {now:,}, committed {before:,}")
     return faults
 
 

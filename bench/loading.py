@@ -8,9 +8,9 @@ from bench import stock
 from bench.counting import Steps
 from bench.deciding import stock_card
 from bench.invented.flat_year import write_year
-from bench.moved import flat_loading
 from bench.signing import KEYS
 from bench.stage import Stage, seeded
+from ledger.importing.flat_files.loading import FlatLoad
 from ledger.operations.bootstrap import open_ledger
 from ledger.tables.answers import Answers
 
@@ -44,8 +44,8 @@ def stock_save(stage: Stage) -> Steps:
 
 
 @contextmanager
-def _planning(stage: Stage) -> Iterator[partial[flat_loading.FlatLoad]]:
+def _planning(stage: Stage) -> Iterator[partial[FlatLoad]]:
     """Yield what plans the load into a new ledger."""
     with stage.copy() as new, closing(open_ledger(new.owner, KEYS)) as ledger:
         write_year(folder := new.directory / "year", UNITS, CLUSTER_SIZE, seed=1)
-        yield partial(flat_loading.FlatLoad, ledger, folder, None, Answers())
+        yield partial(FlatLoad, ledger, folder, None, Answers())

@@ -7,10 +7,11 @@ from functools import partial
 from pathlib import Path
 
 from bench.counting import Steps
-from bench.moved import season_files, whole_file
 from bench.season import STANDING
 from bench.signing import KEYS
 from bench.stage import Stage
+from ledger.importing import season_files
+from ledger.importing.documents.whole_file import WholeFile
 from ledger.ledger import Ledger
 from ledger.operations.bootstrap import open_ledger
 
@@ -41,7 +42,7 @@ def loading(size: int, stage: Stage) -> Steps:
     def record(ledger: Ledger, files: Path) -> None:
         season_files.season_load(ledger, files, by=STANDING)
         for name, content in papers:
-            if not whole_file.WholeFile(name, content).record(ledger, STANDING):
+            if not WholeFile(name, content).record(ledger, STANDING):
                 raise AssertionError(f"{name} was not recorded")
 
     while True:

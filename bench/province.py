@@ -30,9 +30,9 @@ import psycopg
 from bench.clients import Address, Answered, answered, expect, request
 from bench.ground import run_directory
 from bench.memory import held_kib
-from bench.moved import sessions
 from bench.season import running
 from ledger import demo
+from ledger.accounts import sessions
 from ledger.demo.places import SEASON
 from ledger.journal.server.embedded import embedded
 from ledger.journal.server.postmaster import Postmaster
@@ -58,8 +58,8 @@ _CONNECTIONS = (
     " where backend_type = 'client backend' and pid <> pg_backend_pid()"
 )
 _SHARED = (
-    "Các sổ là bản chép của một sổ có mùa mẫu: chung sự kiện, khóa ký và phiên của người đọc; "
-    "cơ sở dữ liệu, vai trò và tên miền thì riêng."
+    "The ledgers are copies of the demo. They share events, signing keys and the reader's session; "
+    "each has its own database, role and host name."
 )
 
 
@@ -73,7 +73,7 @@ class Peaks:
 
     def __str__(self) -> str:
         """Return the service's peaks in words."""
-        return f"{self.service_kib / _MIB:.0f} MB, {self.connections} kết nối"
+        return f"{self.service_kib / _MIB:.0f} MB, {self.connections} connections"
 
 
 class Figure(NamedTuple):
@@ -92,7 +92,7 @@ class Figure(NamedTuple):
 
     def __str__(self) -> str:
         """Return the figure's line of the table."""
-        verdict = "" if self.bound is None else "đạt" if self.holds else "KHÔNG"
+        verdict = "" if self.bound is None else "ok" if self.holds else "FAIL"
         bound = "" if self.bound is None else f"≤ {self.bound:g}"
         value = f"{median(self.rounds):,.2f} {self.unit}"
         return f"{verdict:<6}{self.says:<66}{value:>12} {bound:<7} {self.beside}".rstrip()
@@ -101,12 +101,12 @@ class Figure(NamedTuple):
 def main() -> int:
     """Measure and print; return 1 if a bound is missed."""
     parser = argparse.ArgumentParser(
-        prog="python -m bench.province", description="Đo một dịch vụ có nhiều sổ"
+        prog="python -m bench.province", description="Measure one service with many ledgers"
     )
-    parser.add_argument("--ledgers", type=int, default=LEDGERS, metavar="SỐ", help="số sổ")
+    parser.add_argument("--ledgers", type=int, default=LEDGERS, metavar="N", help="how many")
     count = parser.parse_args().ledgers
     if count < SPREAD:
-        parser.error(f"cần ít nhất {SPREAD} sổ")
+        parser.error(f"at least {SPREAD} ledgers are needed")
     os.sched_setaffinity(0, sorted(os.sched_getaffinity(0))[:_CORES])  # and all that it starts
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # to clean up
     print(_SHARED, flush=True)
@@ -116,7 +116,7 @@ def main() -> int:
         service = Settings(ledgers=directory / "ledgers", database_url=server)
         register = Register(service, server)
         session = _fill(register, count)
-        print(f"Đã lập {count} sổ sau {time.monotonic() - began:.0f} giây; đang đo.", flush=True)
+        print(f"Made {count} ledgers in {time.monotonic() - began:.0f} s; measuring.", flush=True)
         figures = [*_served(register, directory, session), *_sizes(register)]
     print(*figures, sep="\n")
     return 0 if all(figure.holds for figure in figures) else 1
@@ -180,36 +180,36 @@ def _served(register: Register, directory: Path, session: str) -> Iterator[Figur
     ):
         # Each on a new connection, so that every worker gets its share.
         openings = [_asked(at, [pages([host])[:2]]).seconds[0] for host in hosts]
-        print(f"Đã mở {len(hosts)} sổ; đến nay: {peaks}", flush=True)
+        print(f"Opened {len(hosts)} ledgers; peaks so far: {peaks}", flush=True)
         spread, alone = pages(hosts[:SPREAD]), pages(hosts[:1] * SPREAD)
         _asked(at, [(spread * 2)[n : n + SPREAD] for n in range(0, 2 * _CROWD, 2)])
-        print(f"Đã hỏi {_CROWD} người một lúc; đến nay: {peaks}", flush=True)
+        print(f"Served {_CROWD} readers at once; peaks so far: {peaks}", flush=True)
         of_many, of_one = list[float](), list[float]()
         for n in range(_ROUNDS):
             sides = [(spread, of_many), (alone, of_one)]
             for requests, times in sides if n % 2 else reversed(sides):
                 times.append(median(_asked(at, [requests]).seconds))
     yield Figure(
-        says=f"bộ nhớ đỉnh của dịch vụ có {len(hosts)} sổ, mọi tiến trình (PSS)",
+        says=f"peak memory of the service with {len(hosts)} ledgers, all processes (PSS)",
         rounds=[peaks.service_kib / _MIB],
         unit="MB",
         bound=2e9 // 2**20,
         beside=f"PostgreSQL: {peaks.server_kib / _MIB:.0f} MB",
     )
     yield Figure(
-        says="số kết nối tới PostgreSQL, lúc nhiều nhất",
+        says="peak connections to PostgreSQL",
         rounds=[peaks.connections],
         unit="",
         bound=99,
     )
     yield Figure(
-        says=f"một trang khi yêu cầu rải trên {SPREAD} sổ, so với trên một sổ",
+        says=f"a page with requests spread over {SPREAD} ledgers, against one ledger",
         rounds=[many / one for many, one in zip(of_many, of_one, strict=True)],
         bound=1.5,
-        beside=f"{median(of_many) * 1000:.1f} so với {median(of_one) * 1000:.1f} ms",
+        beside=f"{median(of_many) * 1000:.1f} against {median(of_one) * 1000:.1f} ms",
     )
     yield Figure(
-        says="trang đầu tiên của một sổ chưa mở",
+        says="the first page of an unopened ledger",
         rounds=[seconds * 1000 for seconds in openings],
         unit="ms",
     )
@@ -257,10 +257,10 @@ def _sizes(register: Register) -> Iterator[Figure]:
         ((stored, events),) = owner.execute(sizes).fetchall()
     files = sum(file.stat().st_size for file in first.data.rglob("*") if file.is_file())
     yield Figure(
-        says="cơ sở dữ liệu của một sổ, kể cả lược đồ reports",
+        says="one ledger's database, with schema reports",
         rounds=[stored / 2**20],
         unit="MB",
-        beside=f"{events:,} sự kiện; thư mục của sổ: {files / 2**20:.1f} MB",
+        beside=f"{events:,} events; its directory: {files / 2**20:.1f} MB",
     )
 
 

@@ -30,7 +30,7 @@ def in_process(stage: Stage) -> Steps:
     """Rebuild without the start of a program, which would outweigh a short history."""
     with stage.copy(stage.history.owner) as on:
         while True:
-            yield Rebuild(on.owner, PROJECTIONS, **read_check.arguments(on.directory)).run
+            yield Rebuild(on.owner, PROJECTIONS, checked=read_check.against_log(on.directory)).run
 
 
 def as_program(stage: Stage) -> Steps:

@@ -14,9 +14,9 @@ from typing import NamedTuple
 
 from api.sign_in.demo_issuer import demo_issuer
 from bench.clients import Address
-from bench.moved import season_files
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
+from ledger.importing import season_files
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.operations.bootstrap import addresses, keyring, open_ledger, promises

@@ -14,9 +14,9 @@ from bench import office, season
 from bench.ground import Ground, another
 from bench.history import settle, store
 from bench.invented.ledgers import InventedLedgers
-from bench.moved import checked_reads
 from bench.office import Size
 from bench.signing import KEY
+from ledger.journal.checking import checked_reads
 from ledger.journal.event_rows import last_position
 from ledger.kernel.events import _FOLDED
 from ledger.log.beginning import begin, witness_file

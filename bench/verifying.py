@@ -54,7 +54,7 @@ def main(clusters: int = 96) -> None:
         began = time.perf_counter()
         # Sampling more often would take a noticeable share of the processors.
         peak = Program("bench.verifier", [on.owner, str(on.directory), KEY.vkey])(every=1.0)
-        print(f"{head(on):,} sự kiện: {time.perf_counter() - began:.0f} giây, {peak} MB")
+        print(f"{head(on):,} events: {time.perf_counter() - began:.0f} s, {peak} MB")
 
 
 if __name__ == "__main__":

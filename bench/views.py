@@ -19,11 +19,11 @@ from bench.counting import Steps
 from bench.ground import Ground
 from bench.invented.honest import SEASON, rosters
 from bench.invented.playing import claim, determine
-from bench.moved import sessions
 from bench.read_check import with_log
 from bench.season import STANDING
 from bench.signing import KEYS
 from bench.stage import CLUSTERS, Invented, Stage
+from ledger.accounts import sessions
 from ledger.ledger import Ledger
 from ledger.operations.bootstrap import open_ledger
 from ledger.proofs.signing.promises import Promises

@@ -13,11 +13,11 @@ COUNTS = dict.fromkeys(KINDS, 1000)
 def test_a_count_may_fall_or_rise_by_a_tenth_and_no_more(kind):
     assert not count_faults(COUNTS | {kind: 1}, COUNTS)
     assert not count_faults(COUNTS | {kind: 1100}, COUNTS)
-    assert count_faults(COUNTS | {kind: 1101}, COUNTS) == [f"{KINDS[kind]}: 1,101, đã ghi 1,000"]
+    assert count_faults(COUNTS | {kind: 1101}, COUNTS) == [f"{kind}: 1,101, committed 1,000"]
 
 
 def test_a_figure_or_a_count_that_is_missing_in_the_file_fails():
-    assert count_faults(COUNTS, None) == ["chưa có trong counts.toml"]
+    assert count_faults(COUNTS, None) == ["missing in counts.toml"]
     assert count_faults({"calls": 5, "rows": 1}, {"calls": 5})
 
 
