@@ -59,7 +59,9 @@ def summary(file: Path) -> str:
     with file.open(encoding="utf-8", newline="") as rows:
         for test, cpu, _ in csv.reader(rows):
             path = test.partition("::")[0]
-            folder = "/".join(Path(path).parent.parts[:2]) if path.startswith("tests/") else "ledger"
+            folder = (
+                "/".join(Path(path).parent.parts[:2]) if path.startswith("tests/") else "ledger"
+            )
             folders[folder] += float(cpu)
             files[path] += float(cpu)
             cases.update((folder, path, "in all"))
