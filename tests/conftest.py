@@ -30,13 +30,12 @@ from tests import server
 from tests.exploring import Exploring
 from tests.opening import check_ledger, open_ledger
 from tests.operations.hosting.wards import registered
-from tests.preloaded import COMPILED, preloading, share_templates
+from tests.preloaded import RUN_FOLDER, preloading, share_templates
 from tests.refused import every_refusal_is_read
 from tests.season.excuses import Excuse
 from tests.season.not_played import NOT_REACHED
-from tests.seeds import EXCUSED, MENDED, REACHED, check_pins, rotate
+from tests.seeds import EXCUSED, MENDED, REACHED, check_pins, check_resting, rotate
 from tests.selection import check_mission, mark_slow, sort_longest_first
-from tests.timing import Timing
 
 __all__ = ["every_refusal_is_read"]
 
@@ -67,10 +66,10 @@ VERIFY_LEDGERS = os.environ.get("VERIFY_LEDGERS") != "0"
 
 def pytest_configure(config: pytest.Config) -> None:
     if not hasattr(config, "workerinput"):  # workers inherit the variable
-        compiled = TemporaryDirectory(prefix="thidua-templates-")
-        config.add_cleanup(compiled.cleanup)
-        os.environ[COMPILED] = compiled.name
-    share_templates(os.environ[COMPILED])
+        shared = TemporaryDirectory(prefix="thidua-run-")
+        config.add_cleanup(shared.cleanup)
+        os.environ[RUN_FOLDER] = shared.name
+    share_templates(os.environ[RUN_FOLDER])
     seed = config.getoption("hypothesis_seed")
     # No deadline: machines are shared and noisy. No database: an earlier run picks no examples.
     hypothesis.settings.register_profile(
@@ -79,21 +78,21 @@ def pytest_configure(config: pytest.Config) -> None:
     hypothesis.settings.load_profile("repeatable")
     if (minutes := config.getoption("explore")) is not None:
         config.pluginmanager.register(Exploring(minutes, seed or "0"))
-    if (times := config.getoption("times")) is not None:
-        config.pluginmanager.register(Timing(times))
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> None:
     rotate(items)
     mark_slow(items)
-    if session.config.args_source is pytest.Config.ArgsSource.TESTPATHS and not session.testsfailed:
-        try:
+    is_whole = session.config.args_source is pytest.Config.ArgsSource.TESTPATHS
+    try:
+        check_resting(items)
+        if is_whole and not session.testsfailed:
             check_pins(items)
             check_mission(items)
-        except pytest.UsageError as error:
-            sys.stderr.write(f"{error}\n")  # xdist only says that its workers are gone
-            raise
+    except pytest.UsageError as error:
+        sys.stderr.write(f"{error}\n")  # xdist only says that its workers are gone
+        raise
     sort_longest_first(items)
 
 
@@ -106,8 +105,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--every-act", action="store_true", help=says)
     says = "run resting tests for so many minutes, in the order that --hypothesis-seed gives"
     parser.addoption("--explore", type=float, metavar="MINUTES", help=says)
-    says = "append each test's CPU and elapsed seconds to this CSV file"
-    parser.addoption("--times", type=Path, metavar="FILE", help=says)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

@@ -51,8 +51,8 @@ _NEED_A_NEW_START = ("preexec_fn", "pass_fds", "uid", "gid")
 _PIPE_ENDS = ("p2cread", "p2cwrite", "c2pread", "c2pwrite", "errread", "errwrite")
 _PR_SET_CHILD_SUBREAPER = 36
 _MESSAGE_BYTES = 200_000
-COMPILED = "COMPILED_TEMPLATES"
-"""The variable that names the run's folder of compiled templates."""
+RUN_FOLDER = "TESTS_RUN_FOLDER"
+"""The variable that names a folder for what a run's workers share, such as compiled templates."""
 
 
 def share_templates(folder: str) -> None:
@@ -103,7 +103,7 @@ def _original(environment: dict[str, str]) -> Iterator[socket.socket]:
     """Yield the socket of a Python that has imported the program and waits for requests."""
     ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
     with theirs:
-        words = [sys.executable, "-P", __file__, os.environ[COMPILED]]
+        words = [sys.executable, "-P", __file__, os.environ[RUN_FOLDER]]
         process = subprocess.Popen(words, env=environment, stdin=theirs)
     with process, ours:
         assert ours.recv(_MESSAGE_BYTES), "the program cannot be imported"

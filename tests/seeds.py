@@ -1,6 +1,7 @@
-"""Which seeds and variants `make slow` runs: a fixed part of each test's, and those in `pinned.txt`.
+"""Which tests rest: CI leaves those marked `resting` to `make explore` and `make test-all`.
 
-The others are marked `resting`, and left to `make explore` and `make test-all`.
+An expensive test is marked by hand. Of a test marked `rotates`, all seeds and variants are marked
+except a fixed part and those in `pinned.txt`.
 """
 
 import re
@@ -18,10 +19,20 @@ PINNED = frozenset(
     for line in Path(__file__).with_name("pinned.txt").read_text("utf-8").splitlines()
     if line and not line.startswith("#")
 )
-NEVER_ROTATING = re.compile(
-    r"/(attacks|verification|evidence|proofs|interop|sign_in|golden|format_\d+)/|test_policy"
-)
-"""Where rights, tampering and stored formats are tested."""
+NEVER_RESTING = {
+    "rights": r"/(accounts|sign_in)/|guard|rights|test_(accounts|apart|attribution|identity|policy"
+    r"|roles\w*|sessions|standing_in|token|withheld_\w+)\.py",
+    "tampering and forgery": r"/(attacks|evidence|forgery|interop|proofs|verification)/|tamper"
+    r"|forge(d|r)|test_(append_only|evidence_bundles|keys|signatures|signer|verifying|witness)\.py"
+    r"|/(api|cli)/test_evidence\.py",
+    "stored formats": r"/(format_\d+|golden)/|test_migrations\.py|earlier_release|stored_ledger",
+    "erasure": r"_eras",
+    "crashes": r"/failover/|crash|_kill|_torn|interrupted_load"
+    r"|test_(faults|outages|promotion|replication|restarts|two_hosts)\.py",
+    "restoring": r"backup|backs_up|_restore(_|$)|/(cli|journal|log|operations)/.*restor"
+    r"|test_(lost_keys|saving)\.py",
+}
+"""The subjects whose tests always run, each with a pattern for the tests' ids."""
 REACHED = "reached"
 """The property in which a walk reports the acts that the ledger accepted."""
 MENDED = "mended"
@@ -46,9 +57,7 @@ def rotate(items: Iterable[pytest.Item], pinned: Collection[str] = PINNED) -> No
         if mark := item.get_closest_marker("rotates"):
             module, _, test = item.nodeid.partition("[")[0].partition("::")
             matrices.setdefault(f"{module}::{mark.kwargs.get('among', test)}", []).append(item)
-    for name, variants in matrices.items():
-        if NEVER_ROTATING.search(name):
-            raise pytest.UsageError(f"{name} must run at every commit")
+    for variants in matrices.values():
         for n, item in enumerate(variants):
             options = item.get_closest_marker("rotates").kwargs
             parts = min(options.get("parts", VARIANT_PARTS), len(variants))
@@ -56,6 +65,22 @@ def rotate(items: Iterable[pytest.Item], pinned: Collection[str] = PINNED) -> No
             item.add_marker(pytest.mark.slow)
             if not is_chosen and item.nodeid not in pinned:
                 item.add_marker(pytest.mark.resting)
+
+
+def check_resting(items: Iterable[pytest.Item]) -> None:
+    """Refuse the marks `resting` and `rotates` on a test of a subject in `NEVER_RESTING`."""
+    marked = {
+        item.nodeid.partition("[")[0]
+        for item in items
+        if item.get_closest_marker("resting") or item.get_closest_marker("rotates")
+    }
+    if faults := [
+        f"{test} is about {subject}, so it must run at every commit: remove `resting` or `rotates`"
+        for test in sorted(marked)
+        for subject, pattern in NEVER_RESTING.items()
+        if re.search(pattern, test)
+    ]:
+        raise pytest.UsageError("\n".join(faults))
 
 
 def check_pins(items: Iterable[pytest.Item], pinned: Collection[str] = PINNED) -> None:

@@ -19,10 +19,12 @@ WALKS = TESTS / "season" / "test_season.py"
 
 
 def mark_slow(items: Iterable[pytest.Item], mission: Collection[str] = MISSION) -> None:
-    """Mark the tests of slow folders, and every test outside the mission that needs a database."""
+    """Mark resting tests, those of slow folders, and those outside the mission with a database."""
     for item in items:
         in_slow_folder = item.path.parent.name in SLOW_FOLDERS and item.path.is_relative_to(TESTS)
         if in_slow_folder and item.path.name not in QUICK_IN_SLOW_FOLDERS:
+            item.add_marker(pytest.mark.slow)
+        if item.get_closest_marker("resting"):
             item.add_marker(pytest.mark.slow)
         if item.get_closest_marker("slow") or item.get_closest_marker("browser"):
             continue

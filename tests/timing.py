@@ -1,4 +1,4 @@
-"""The CPU time of each test: `--times FILE` records it, and `python -m tests.timing FILE` sums it.
+"""A pytest plugin for each test's CPU time: `--times FILE` records it, and `python -m tests.timing FILE` sums it.
 
 A test's time includes its fixtures, the programs that it starts and the browser. The run's shared
 PostgreSQL is left out, because it serves all workers at once.
@@ -19,20 +19,21 @@ FILES_SHOWN = 25
 _TICKS_A_SECOND = os.sysconf("SC_CLK_TCK")
 
 
-class Timing:
-    """A pytest plugin that appends a row for each test: id, CPU seconds, elapsed seconds."""
+def pytest_addoption(parser: pytest.Parser) -> None:
+    says = "append a row for each test to this CSV file: id, CPU seconds, elapsed seconds"
+    parser.addoption("--times", metavar="FILE", help=says)
 
-    def __init__(self, file: Path) -> None:
-        self.file = file.absolute()
 
-    @pytest.hookimpl(wrapper=True)
-    def pytest_runtest_protocol(self, item: pytest.Item) -> Generator[None, object, object]:
-        cpu, began = _cpu_seconds(), time.monotonic()
-        result = yield
-        row = item.nodeid, f"{max(_cpu_seconds() - cpu, 0):.3f}", f"{time.monotonic() - began:.3f}"
-        with self.file.open("a", encoding="utf-8", newline="") as rows:
-            csv.writer(rows).writerow(row)
-        return result
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    if (name := item.config.getoption("times")) is None:
+        return (yield)
+    cpu, began = _cpu_seconds(), time.monotonic()
+    result = yield
+    row = item.nodeid, f"{max(_cpu_seconds() - cpu, 0):.3f}", f"{time.monotonic() - began:.3f}"
+    with (item.config.invocation_params.dir / name).open("a", encoding="utf-8", newline="") as rows:
+        csv.writer(rows).writerow(row)
+    return result
 
 
 def _cpu_seconds() -> float:

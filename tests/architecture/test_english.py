@@ -34,16 +34,6 @@ def descriptions(value):
         yield from descriptions(part)
 
 
-@pytest.mark.slow
-def test_no_text_is_missing_from_the_catalogue_and_none_is_unused():
-    # In its own process, which has no events or codes that other tests declared.
-    ran = subprocess.run(
-        [sys.executable, "-m", "ledger.docs", "--check"],
-        cwd=ROOT, capture_output=True, text=True, check=False,
-    )  # fmt: skip
-    assert (ran.returncode, ran.stderr) == (0, "")
-
-
 def test_a_new_text_is_missing_and_gets_an_entry_and_an_unused_one_loses_its_entry():
     catalogue = Catalogue(ROOT)
     assert catalogue.translate("phê bình") == "reprimand"

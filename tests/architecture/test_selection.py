@@ -43,18 +43,30 @@ def test_a_pin_must_name_a_test():
         seeds.check_pins([first], [second.nodeid])
 
 
+@pytest.mark.parametrize("mark", ["resting", "rotates"])
 @pytest.mark.parametrize(
-    "module", ["acts/test_policy.py", "attacks/test_x.py", "format_4/test_x.py"]
+    ("module", "name", "subject"),
+    [
+        ("acts/test_policy.py", "test_it[1]", "rights"),
+        ("attacks/test_x.py", "test_it", "tampering"),
+        ("forgery/test_x.py", "test_it", "forgery"),
+        ("format_4/test_x.py", "test_it", "stored formats"),
+        ("desk/test_x.py", "test_an_erased_name_is_gone", "erasure"),
+        ("log/test_faults.py", "test_it", "crashes"),
+        ("cli/test_x.py", "test_a_kill_leaves_nothing", "crashes"),
+        ("operations/backup/test_x.py", "test_it", "restoring"),
+    ],
 )
-def test_rights_tampering_and_stored_formats_cannot_rotate(module):
-    with pytest.raises(pytest.UsageError, match="every commit"):
-        seeds.rotate(matrix(module, 2))
+def test_some_subjects_never_rest(module, name, subject, mark):
+    seeds.check_resting([collected(name, module=module), collected("test_it", marks=[mark])])
+    with pytest.raises(pytest.UsageError, match=f"{subject}.* every commit"):
+        seeds.check_resting([collected(name, module=module, marks=[mark])])
 
 
-def collected(name, *fixtures, marks=()):
+def collected(name, *fixtures, marks=(), module="acts/test_x.py"):
     marks = {*marks}
     return SimpleNamespace(
-        nodeid=f"tests/acts/test_x.py::{name}", path=TESTS / "acts/test_x.py", marks=marks,
+        nodeid=f"tests/{module}::{name}", path=TESTS / module, marks=marks,
         fixturenames=fixtures, get_closest_marker=marks.__contains__,
         add_marker=lambda mark: marks.add(mark.name),
     )  # fmt: skip
@@ -72,6 +84,11 @@ def test_a_test_with_a_database_is_slow_unless_the_mission_names_it():
     assert [item.marks for item in items] == [set(), set(), {"slow"}, *[{"slow", "database"}] * 2]
 
 
+def test_a_resting_test_leaves_the_quick_ones():
+    mark_slow([item := collected("pure", marks=["resting"])])
+    assert item.marks == {"resting", "slow"}
+
+
 def test_a_line_of_the_mission_must_name_a_quick_test():
     items = [collected("quick"), collected("long", marks=["slow"])]
     check_mission(items, ["tests/acts/test_x.py", "tests/acts/test_x.py::quick"])
@@ -80,5 +97,5 @@ def test_a_line_of_the_mission_must_name_a_quick_test():
             check_mission(items, [f"tests/acts/test_x.py::{name}"])
 
 
-def test_at_most_four_walks_are_pinned():
-    assert 0 < sum(f"season/{WALKS.name}::" in pin for pin in seeds.PINNED) <= 4
+def test_one_walk_is_pinned():
+    assert sum(f"season/{WALKS.name}::" in pin for pin in seeds.PINNED) == 1

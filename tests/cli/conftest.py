@@ -19,9 +19,22 @@ from tests.api.conftest import (  # noqa: F401 — fixtures
     reviewed,
     web,
 )
-from tests.cli.issued import district  # noqa: F401 — a fixture
+from tests.cli.issued import District, district  # noqa: F401 — a fixture
+from tests.conftest import built, standing
 from tests.log.conftest import spoiled  # noqa: F401 — a fixture
 from tests.opening import KEY
+
+
+@pytest.fixture
+def stand(request, postgres, template, tmp_path):
+    """A ledger with the district in it if the test asks for `district`, else an empty one."""
+    if "district" in request.fixturenames:
+        thidua = request.getfixturevalue("thidua")
+        template = built(
+            postgres, template, "cli_district", lambda new: District(thidua, new, tmp_path).found()
+        )
+    with standing(postgres, template) as stand:
+        yield stand
 
 
 @pytest.fixture

@@ -22,6 +22,9 @@ class District:
 
     def __init__(self, thidua, stand, folder):
         self._thidua, self.stand, self._folder = thidua, stand, folder
+
+    def found(self):
+        """Record the bodies, the wards and their self-scores in an empty ledger."""
         bodies = (word for body in BODIES for word in ("--body", body))
         self.run("init", "lan:PNV", "--from", "2024-01-01", "--clerk", *bodies)
         self.run("season", "load", SEASON, *AS)
@@ -93,4 +96,5 @@ def finish(clerk, typed=None):
 
 @pytest.fixture
 def district(thidua, stand, tmp_path):
+    """`stand` is a copy of the founded ledger whenever a test asks for this."""
     return District(thidua, stand, tmp_path)

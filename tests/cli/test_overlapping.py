@@ -7,17 +7,12 @@ import pytest
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.importing.documents.whole_file import WholeFile
 from ledger.journal.recorder import LedgerRecorder
-from tests.cli.issued import AS, District, dropped, signed_in
+from tests.cli.issued import AS, dropped, signed_in
 from tests.cli.mended_papers import CLERK
 
 LISTED = (
     "Số, ký hiệu;Ngày;Đơn vị;Hình thức\n45/UBND-VP;21/05/2024;UBND phường Mẫu Mai;Phê bình\n"
 ).encode()
-
-
-@pytest.fixture
-def district(thidua, stand, tmp_path):
-    return District(thidua, stand, tmp_path)
 
 
 def batches(ledger):

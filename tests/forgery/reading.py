@@ -119,9 +119,9 @@ class Reader:
         verdict = response.headers.get("ledger-verification")
         return Answer(response.status_code, _PASSING.sub("", text), is_file, verdict)
 
-    def everything(self):
-        """Return the answers of all addresses that have one."""
-        answers = {address: self.get(address) for address in addresses()}
+    def everything(self, among):
+        """Return the answers of all these addresses that have one."""
+        answers = {address: self.get(address) for address in among}
         return {address: answer for address, answer in answers.items() if answer.status == 200}
 
     def forget(self):

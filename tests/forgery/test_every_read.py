@@ -62,7 +62,7 @@ def test_the_matrix_has_pages_answers_feeds_and_files(truth):
 @pytest.mark.parametrize("name", SEEN)
 def test_no_address_serves_a_forgery(place, reader, truth, name, is_warm):
     if is_warm:
-        reader.everything()
+        reader.everything(truth)
     FORGERIES[name].commit(place.owner)
     wrong, refused = [], 0
     for address, true in truth.items():
@@ -84,7 +84,7 @@ def test_what_only_a_verification_sees_is_never_served_in_silence_after_it(
     place, reader, truth, thidua, name, is_warm
 ):
     if is_warm:
-        reader.everything()
+        reader.everything(truth)
     FORGERIES[name].commit(place.owner)
     assert thidua(place, "verify")[0] == 1
     for address, true in truth.items():
@@ -168,7 +168,7 @@ def test_the_last_good_backup_is_not_replaced(place, thidua, backup, name):
 @pytest.mark.parametrize("name", FORGERIES)
 def test_repair_rebuild_and_verify_restore_every_answer(place, reader, truth, thidua, backup, name):
     FORGERIES[name].commit(place.owner)
-    reader.everything()  # whatever this caches must not outlive the repair
+    reader.everything(truth)  # whatever this caches must not outlive the repair
     assert thidua(place, "verify")[0] == 1
     with closing(ReportKeeper(reader.ledger, place.owner)) as reports:
         with pytest.raises(Damaged):

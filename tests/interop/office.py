@@ -1,7 +1,7 @@
 """An office's ledger as `make run` runs it, told the demo season, and an outsider's folder from it."""
 
+import fcntl
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -64,22 +64,37 @@ def _until(so: Callable[[], bool]) -> None:
 
 @contextmanager
 def office(**settings: str) -> Iterator[Office]:
-    """Yield the service, its demo season told; everything of it is gone afterwards."""
-    data = Path(tempfile.mkdtemp(prefix="thidua-interop-", dir=server.place()))
-    data.chmod(0o711)  # the account that runs PostgreSQL for root must get through
-    environment = {**os.environ, "THIDUA_DATA": str(data / "so"), "PORT": "0", **settings}
-    try:
-        with subprocess.Popen(
-            [*preloaded.THIDUA, "serve"], env=environment, stdout=subprocess.PIPE, text=True
-        ) as process:
-            try:
-                assert process.stdout is not None
-                line = process.stdout.readline()
-                assert line.startswith("Sẵn sàng: "), line
-                yield Office(line.split()[-1], data / "so", environment)
-            finally:
-                gone = process.poll()
-                process.send_signal(signal.SIGTERM)
-                assert gone is None, f"dịch vụ đã tự dừng: {gone}"
-    finally:
-        shutil.rmtree(data, ignore_errors=True)
+    """Yield the service, its demo season told; everything of it is gone afterwards.
+
+    The first service of a run records the demo; all serve copies of its data directory.
+    """
+    original = Path(os.environ[preloaded.RUN_FOLDER], "demo")
+    with tempfile.TemporaryDirectory(prefix="thidua-interop-", dir=server.place()) as folder:
+        Path(folder).chmod(0o711)  # the account that runs PostgreSQL for root must get through
+        data = Path(folder, "so")
+        with original.with_suffix(".lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if original.exists():
+                subprocess.run(["cp", "-a", original, data], check=True)  # with its owners
+            else:
+                with _serving(data) as first:
+                    first.first_checkpoint()
+                subprocess.run(["cp", "-a", data, original], check=True)
+        with _serving(data, **settings) as serving:
+            yield serving
+
+
+@contextmanager
+def _serving(data: Path, **settings: str) -> Iterator[Office]:
+    environment = {**os.environ, "THIDUA_DATA": str(data), "PORT": "0", **settings}
+    with subprocess.Popen(
+        [*preloaded.THIDUA, "serve"], env=environment, stdout=subprocess.PIPE, text=True
+    ) as process:
+        try:
+            line = process.stdout.readline()
+            assert line.startswith("Sẵn sàng: "), line
+            yield Office(line.split()[-1], data, environment)
+        finally:
+            gone = process.poll()
+            process.send_signal(signal.SIGTERM)
+            assert gone is None, f"dịch vụ đã tự dừng: {gone}"

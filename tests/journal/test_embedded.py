@@ -481,7 +481,6 @@ def test_eight_processes_racing_for_a_new_directory_share_one_server(directory):
 
 
 @pytest.mark.parametrize("after_seconds", [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.8])
-@pytest.mark.rotates
 def test_a_first_start_killed_at_any_moment_leaves_nothing_half_made(directory, after_seconds):
     process = user_of(directory)
     with contextlib.suppress(subprocess.TimeoutExpired):

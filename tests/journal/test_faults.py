@@ -65,7 +65,6 @@ def put(journal, command="lệnh-1"):
 @pytest.mark.slow
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("step", STEPS)
-@pytest.mark.rotates
 def test_torn_at_a_step(stand, torn, step, when):
     through, journal = torn
     through.tear(STEPS[step], when)

@@ -147,7 +147,6 @@ def unconfirmed():
 
 
 @pytest.mark.parametrize("how", ["pg_cancel_backend", "pg_terminate_backend", "restart"])
-@pytest.mark.rotates
 def test_an_act_whose_wait_was_interrupted_is_vouched_for_by_no_host(primary, tmp_path, how):
     file, stream = tmp_path / "promises", f"unit/{how}"
 

@@ -96,7 +96,6 @@ def insisting(journal, decision, command):
 
 
 @pytest.mark.parametrize("how", ["stop", "kill", "die"])
-@pytest.mark.rotates
 def test_restarted_under_load_every_command_is_recorded_once_and_the_ledger_is_sound(
     restarting, how
 ):

@@ -102,7 +102,6 @@ def goes_on(logged, made):
 
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("step", STEPS)
-@pytest.mark.rotates
 def test_a_step_fails_or_is_done_and_reports_failure(logged, made, monkeypatch, step, when):
     monkeypatch.setattr(*faulty(STEPS[step], **{when: fails}))
     in_the_way = logged.round(stamp=stamped)
@@ -115,7 +114,6 @@ def test_a_step_fails_or_is_done_and_reports_failure(logged, made, monkeypatch, 
 
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("step", STEPS)
-@pytest.mark.rotates
 def test_it_fails_and_the_same_process_goes_on(logged, made, monkeypatch, step, when):
     monkeypatch.setattr(*faulty(STEPS[step], **{when: fails}))
     integrator = logged.integrator()
@@ -130,7 +128,6 @@ def test_it_fails_and_the_same_process_goes_on(logged, made, monkeypatch, step, 
 
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("step", STEPS)
-@pytest.mark.rotates
 def test_it_is_killed_at_a_step(logged, made, step, when):
     killed(STEPS[step], when, lambda: logged.round(stamp=stamped))
     assert logged.view.size() in SIZES

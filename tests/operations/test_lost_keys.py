@@ -65,7 +65,6 @@ def announce(service, client, vkey):
 
 @pytest.mark.parametrize("replaced_before", [False, True])
 @pytest.mark.parametrize("stranger", [False, True])
-@pytest.mark.rotates
 def test_a_lost_key_announces_the_next_one_from_memory(place, replaced_before, stranger):
     keys = Keyring(Path(place["THIDUA_DATA"]) / "keys")
     with served(place) as (service, client):

@@ -154,7 +154,6 @@ def follow(machine: Machine, said: str, events: list[str]) -> str:
     return machine.done(f"{thidua} verify")
 
 
-@pytest.mark.rotates(parts=5)
 @pytest.mark.parametrize("terminal", [True, False], ids=["terminal", "script"])
 @pytest.mark.parametrize("keys", ["right", "wrong", "none"])
 @pytest.mark.parametrize("file", ["backup", "move", "dump"])
@@ -175,7 +174,6 @@ def test_the_printed_way_ends_in_a_ledger_that_records(saved, machine, file, key
     assert ("có thể thiếu" in verdict) == (file != "move")
 
 
-@pytest.mark.rotates
 @pytest.mark.parametrize("file", ["backup", "move", "dump"])
 def test_keys_that_turn_up_after_a_refusal_are_taken(saved, machine, file):
     folder, events = saved

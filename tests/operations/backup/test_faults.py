@@ -21,7 +21,6 @@ EVERY = [
 @pytest.mark.slow
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("step", EVERY, ids=[name for _, name, _ in EVERY])
-@pytest.mark.rotates
 def test_a_restore_that_was_killed_is_run_again(stored, elsewhere, thidua, tmp_path, step, when):
     file, place = tmp_path / "so.backup", elsewhere(stored)
     assert thidua(stored, "backup", file, "--move")[0] == 0
