@@ -20,13 +20,13 @@ from bench.invented.honest import (
     file_of,
     rosters,
 )
-from bench.moved import season_files
 from bench.season import ADMIN, STANDING, person, write_table
 from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import RegulationAdopted, Season
+from ledger.importing import season_files
 from ledger.journal.mapper import Mandate
 from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
