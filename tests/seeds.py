@@ -49,14 +49,12 @@ def rotating(seeds: Iterable[object]) -> list[object]:
 def rotate(items: Iterable[pytest.Item], pinned: Collection[str] = PINNED) -> None:
     """Of each test that is marked `rotates`, let all variants rest but a part and the pinned ones.
 
-    Tests of a module with the same `among=` are variants of one matrix. With `only_pinned=True`
-    there is no such part.
+    With `only_pinned=True` there is no such part.
     """
     matrices: dict[str, list[pytest.Item]] = {}
     for item in items:
-        if mark := item.get_closest_marker("rotates"):
-            module, _, test = item.nodeid.partition("[")[0].partition("::")
-            matrices.setdefault(f"{module}::{mark.kwargs.get('among', test)}", []).append(item)
+        if item.get_closest_marker("rotates"):
+            matrices.setdefault(item.nodeid.partition("[")[0], []).append(item)
     for variants in matrices.values():
         for n, item in enumerate(variants):
             options = item.get_closest_marker("rotates").kwargs

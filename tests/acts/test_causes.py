@@ -34,10 +34,7 @@ from tests.desk.conftest import at_desk  # noqa: F401 — a fixture
 from tests.season.laws import named_acts_decide
 from tests.season.statements import deciding_steps_decided, paper_rows
 
-SEEDS = [
-    pytest.param(seed, marks=[pytest.mark.rotates(only_pinned=True)] * (seed > 3))
-    for seed in range(24)
-]
+SEEDS = [pytest.param(seed, marks=[pytest.mark.resting] * (seed > 1)) for seed in range(24)]
 
 
 def drawn(rng):

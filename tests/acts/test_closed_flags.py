@@ -64,6 +64,7 @@ def test_a_change_after_the_grant_is_no_slip_though_it_is_corrected(office):
     assert "khi quyết định 940,50 điểm" in award.flagged[0].says
 
 
+@pytest.mark.resting
 def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
     year = TypedYear(office).verified().granted()
     for points, flags in (("70", 1), ("71", 2), ("113", 0), ("60", 1)):
@@ -84,6 +85,7 @@ def test_a_flag_on_a_void_grant_is_no_finding_but_is_sealed_as_ever(office):
     assert "MOVED_AFTER_AWARD" in {f.code for f in sealed}
 
 
+@pytest.mark.resting
 def test_no_flag_is_left_by_an_undone_correction_or_after_a_void_flag(office):
     year = TypedYear(office).verified().granted()
     first = year.mend("cut", points="70").events[0].position

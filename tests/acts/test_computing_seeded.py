@@ -16,7 +16,6 @@ from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.scorecard import scorecard
 from tests.acts.conftest import CITY, CRITERIA, HEAD, OWN, PAPER, UNITS, A, Office, member
 from tests.opening import check_ledger
-from tests.seeds import rotating
 
 PLAYERS = (A, *UNITS[3:7])
 TARGETS = {A: "100", UNITS[3]: "100", UNITS[4]: "7.5", UNITS[5]: None, UNITS[6]: None}
@@ -200,13 +199,13 @@ def played(office, seed, acts):
 
 
 @pytest.mark.parametrize("seed", range(3))
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_every_line_is_what_the_oracle_computes_anew(office: Office, seed):
     oracle = played(office, seed, 30)
     assert len([t for t in oracle.told if t[2] == "submit"]) > 3
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(100, 116)))
+@pytest.mark.parametrize("seed", range(100, 116))
+@pytest.mark.resting
 def test_many_stories_go_as_the_oracle_computes_them(office: Office, seed):
     played(office, seed, 80)

@@ -357,6 +357,7 @@ def measured(value):
 
 
 @pytest.mark.parametrize(("typed", "right"), [("150", "105"), ("105", "150"), ("150", "125")])
+@pytest.mark.resting
 def test_cards_scored_against_the_leader_are_as_if_it_was_typed_rightly(office, typed, right):
     def season(value):
         first = sheet(office, B, lines=measured("110")).position

@@ -84,6 +84,7 @@ def filled(kind):
     return [inner] if inner and get_origin(kind) in {tuple, list, Sequence} else inner
 
 
+@pytest.mark.resting
 def test_every_act_that_takes_a_document_is_asked_for_its_file(office):
     bodies = {name: action.body for name, action in ACTIONS.items()}
     taking = {n for n, body in bodies.items() if "DocumentRef" in str(body.model_json_schema())}

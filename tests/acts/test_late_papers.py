@@ -73,7 +73,7 @@ def undo(office, receipt):
 
 
 SHUFFLES = [
-    pytest.param(seed, meeting, marks=[pytest.mark.rotates(only_pinned=True)] * (seed > 1))
+    pytest.param(seed, meeting, marks=[pytest.mark.resting] * (seed > 1))
     for seed in range(40)
     for meeting in ("preparatory", "conference")
 ]
@@ -334,7 +334,7 @@ def calls_with_later_events(postgres, template, many):
         return spent
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_ten_times_the_later_events_cost_at_most_twelve_times_the_calls(postgres, template):
     _, few, many = (calls_with_later_events(postgres, template, n) for n in (1, 30, 300))
     assert [n / of for n, of in zip(many, few, strict=True) if n > 12 * of] == []

@@ -205,6 +205,7 @@ def as_it_was(office: Followed) -> None:
             assert whole(office.stand.ledger, name, as_of=position, after=after) == rest
 
 
+@pytest.mark.resting
 def test_lines_of_a_card_that_are_gone(followed):
     followed.submitted(A)
     other = with_another_line(followed)
@@ -233,6 +234,7 @@ def test_a_card_of_which_nothing_is_left(followed):
     as_it_was(followed)
 
 
+@pytest.mark.resting
 def test_memberships_that_are_gone(followed):
     for unit, figure in ((A, "380"), (B, "390"), (UNITS[4], "385")):
         followed.submitted(unit, I_1=figure)
@@ -265,6 +267,7 @@ def test_memberships_that_are_gone(followed):
     as_it_was(followed)
 
 
+@pytest.mark.resting
 def test_a_membership_that_ends_before_the_season_begins(followed):
     year = {"season": "2025", "cluster": "C1"}
     followed.put(
@@ -297,6 +300,7 @@ def test_a_membership_that_ends_before_the_season_begins(followed):
     as_it_was(followed)
 
 
+@pytest.mark.resting
 def test_a_season_opened_by_error(followed):
     followed.submitted(A)
     opened = followed.stand.journal.history("season/2024")[0].position
@@ -309,6 +313,7 @@ def test_a_season_opened_by_error(followed):
     as_it_was(followed)
 
 
+@pytest.mark.resting
 def test_of_two_memberships_the_later_day_counts_whichever_was_recorded_first(followed):
     """A unit admitted again from July, and only then found to have been a member till March too."""
     followed.submitted(A)
@@ -324,6 +329,7 @@ def test_of_two_memberships_the_later_day_counts_whichever_was_recorded_first(fo
     as_it_was(followed)
 
 
+@pytest.mark.resting
 def test_a_whole_season_with_what_is_taken_back(followed):
     followed.agreed(A)
     agreement = followed.last()

@@ -40,6 +40,7 @@ def reissue(office: Office, **more: Any) -> None:
     )  # fmt: skip
 
 
+@pytest.mark.resting
 def test_changes_applied_one_by_one_give_the_whole_of_every_feed(office):
     office.reviewing(A)
     office.submitted(B)

@@ -114,6 +114,7 @@ def read(year, places):
     ],
     ids=["figure", "figure-by-place", "unit", "day", "day-by-place", "disagreement"],
 )
+@pytest.mark.rotates
 def test_queries_answer_as_in_a_twin_that_was_typed_rightly(
     stand, postgres, template, rules, name, right, decided
 ):
@@ -229,6 +230,7 @@ def test_an_undone_correction_leaves_only_its_own_entry_in_the_history(office):
     )
 
 
+@pytest.mark.resting
 def test_an_objection_follows_a_carried_entry_and_a_correction_is_an_entry_of_its_own(office):
     year = TypedYear(office).verified()
     ledger = year.ledger

@@ -118,7 +118,7 @@ SEQUENCES = [
     pytest.param("-".join(names), marks=marks)
     for length, marks in (
         (3, pytest.mark.rotates(parts=23)),
-        (4, pytest.mark.rotates(only_pinned=True)),
+        (4, pytest.mark.resting),
     )
     for names in sequences(Model(FIRST, FIRST), length)
 ]

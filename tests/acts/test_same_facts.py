@@ -72,6 +72,7 @@ def test_a_head_that_raises_itself_is_told_apart_from_one_that_lowers_itself(ask
         assert vietnamese.count("tự nâng điểm đơn vị mình") == raises
 
 
+@pytest.mark.resting
 def test_the_party_rating_and_an_open_disagreement_are_named(ask):
     ask.office.reviewed(A)
     ask.office.rated(A)
@@ -143,6 +144,7 @@ def nominate(office, *units):
         office.put("award.nominate", HEAD, meeting="TK", **FLAG, **office.of(unit))
 
 
+@pytest.mark.resting
 def test_a_tie_is_given_in_the_order_that_the_council_decided(ask):
     quotas = [{"cluster": "C1", "number": 1, **FLAG}]
     ask.office.put("guidance.issue", DISTRICT, season="2024", document=PAPER, quotas=quotas)

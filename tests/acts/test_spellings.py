@@ -142,6 +142,7 @@ def test_a_bundle_carries_the_corrections_of_its_unit_and_season_and_is_accepted
     assert check(log, data).code == 0
 
 
+@pytest.mark.resting
 def test_schema_reports_follows_a_correction(office):
     office.submitted(A)
     with closing(ReportKeeper(office.stand.ledger, office.stand.service)) as keeper:

@@ -928,6 +928,7 @@ def test_leaving_out_nothing_changes_nothing(season):
     assert all(c.before == c.after for c in told.clusters)
 
 
+@pytest.mark.resting
 def test_leaving_out_an_event_and_all_that_came_after_is_the_ledger_as_of_before_it(season):
     for position in begun(season):
         told = supposed(season, *range(position, begun(season).stop), units=[A, B])
@@ -944,6 +945,7 @@ def test_leaving_out_an_event_and_all_that_came_after_is_the_ledger_as_of_before
             assert (unit.after.figure, unit.after.verdicts) == (was.points, was.verdicts)
 
 
+@pytest.mark.resting
 def test_every_consequence_has_a_cause_that_is_out_and_leaving_it_out_too_changes_nothing(season):
     for position in begun(season):
         told = supposed(season, position, units=[A, B])

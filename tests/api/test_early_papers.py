@@ -1,10 +1,12 @@
 """Papers that are asked for a day before the ledger knew who issues them."""
 
+import pytest
 from starlette.testclient import TestClient
 
 from ledger.exports.documents.kinds import PaperKind
 
 
+@pytest.mark.resting
 def test_no_paper_exists_before_its_office_did(review):
     client = TestClient(review.app)
     headers = {"Authorization": f"Bearer {review.people.token('p-truong')}"}

@@ -207,6 +207,7 @@ def test_a_refused_award_gets_no_such_notice(year):
     assert answer["notices"] == answer["notices_en"] == []
 
 
+@pytest.mark.resting
 def test_every_question_about_a_year_that_was_typed_later_points_to_valid_on(year):
     codes = {"season": "2024", "unit": "PX03", "cluster": "C1", "dispute": "D1"}
     asked = [

@@ -85,7 +85,7 @@ def test_a_changed_definition_ends_the_tokens_and_links_of_that_feed_alone(revie
     assert [reviewed.get(address).status_code for address in addresses] == [200, 409, 409]
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_the_example_pipeline_starts_afresh_after_a_conflict(review, monkeypatch, tmp_path):
     def loaded():
         subprocess.run([sys.executable, PIPELINE], cwd=tmp_path, env=env, check=True)

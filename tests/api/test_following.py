@@ -317,6 +317,7 @@ def waiting_readers(web, monkeypatch, many, query):
         yield http, answers
 
 
+@pytest.mark.resting
 def test_fifty_waiting_readers_hold_up_no_act_and_all_get_their_event(review, monkeypatch):
     only = f"topic={ADJUSTMENT}"
     query = f"{only}&resume={page(review, only)['resume']}"
@@ -416,6 +417,7 @@ def example(web, address, file):
             process.kill()
 
 
+@pytest.mark.resting
 def test_the_example_has_the_ledgers_totals_after_a_correction_a_voiding_and_a_restart(
     opening, tmp_path, monkeypatch
 ):

@@ -46,6 +46,7 @@ def database_of(web):
     return {"DATABASE_URL": web.stand.owner, "THIDUA_APP_URL": web.stand.service}
 
 
+@pytest.mark.resting
 def test_readers_that_hang_up_free_their_slots(web, tmp_path):
     program = LONG_WAITS_NEVER_END + PROGRAM
     with running(tmp_path, program=program, **database_of(web)) as service:
@@ -72,6 +73,7 @@ def test_readers_that_hang_up_free_their_slots(web, tmp_path):
         assert not service.lines("lỗi của chương trình")
 
 
+@pytest.mark.resting
 def test_the_example_outlives_a_restart_of_the_service_behind_nginx(review, tmp_path, authority):  # noqa: F811
     if NGINX is None:
         pytest.skip("thiếu nginx: apt-get install nginx-light")

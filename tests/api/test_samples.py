@@ -124,6 +124,7 @@ MISTAKES = [
 ]  # fmt: skip
 
 
+@pytest.mark.resting
 def test_each_ordinary_mistake_is_told_in_codes_and_figures(empty, steps):
     told = {}
     for step in steps:

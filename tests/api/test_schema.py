@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from tests.api.test_serving import served
-from tests.seeds import rotating
 
 SCHEMATHESIS = Path(sys.executable).with_name("schemathesis")
 TRIED = "examples,coverage,fuzzing"
@@ -67,8 +66,8 @@ IN_THE_OFFICE = """
 OFFICES = {"anywhere": "", "office": IN_THE_OFFICE}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("run", rotating(f"{o}-{n}" for o in OFFICES for n in range(SHARES)))
+@pytest.mark.parametrize("run", [f"{o}-{n}" for o in OFFICES for n in range(SHARES)])
+@pytest.mark.resting
 def test_what_is_said_is_what_is_served(review, tmp_path, run, monkeypatch):
     # Nothing is recorded while it reads, so each reader that may wait would wait to the end.
     monkeypatch.setattr("api.routes.events.STOPPING.is_set", lambda: True)

@@ -89,7 +89,7 @@ def test_every_feed_comes_whole(season, feed):
 
 
 @pytest.mark.parametrize("media_type", [CSV, LINES])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_a_file_takes_no_more_memory_the_longer_it_is(season, media_type, monkeypatch):
     monkeypatch.setattr(feed_files, "MAX_BYTES_IN_MEMORY", 100_000)
     short, taken = written(season, media_type, seasons=range(2))

@@ -112,6 +112,7 @@ def test_every_name_in_a_table_that_a_layout_looks_up_has_english():
     assert vietnamese_lines("\n".join(english_of(name) or english(name) for name in names)) == []
 
 
+@pytest.mark.resting
 def test_english_has_no_vietnamese_of_ours_and_the_same_rows_and_figures(run):
     left, differing = {}, {}
     for line in questions():
@@ -128,6 +129,7 @@ def test_english_has_no_vietnamese_of_ours_and_the_same_rows_and_figures(run):
     assert not faults, "\n".join(faults)
 
 
+@pytest.mark.resting
 def test_a_pipe_and_a_terminal_get_the_same_answer_and_all_only_adds_to_it(run, monkeypatch):
     piped = {line: run("en", line) for line in questions()}
     monkeypatch.setenv("COLUMNS", "5000")

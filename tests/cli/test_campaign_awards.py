@@ -1,5 +1,7 @@
 """A campaign's decision is left out, and never takes the place of the year's."""
 
+import pytest
+
 from ledger.questions.awarding.award_register import award_register
 from tests.cli.issued import district, finish, paper
 
@@ -19,6 +21,7 @@ def granted(district):
     return {(a.unit, a.decision.number) for a in awards if a.status == "GRANTED"}
 
 
+@pytest.mark.resting
 def test_a_campaign_s_decision_is_asked_about_and_left_out(district):
     for text in (campaign(), campaign(month=12), campaign("Về việc tặng Giấy khen năm 2024")):
         assert OCCASION in district.asks(district.file(text))
@@ -36,6 +39,7 @@ def test_a_campaign_s_decision_is_asked_about_and_left_out(district):
     assert granted(district) == YEARS
 
 
+@pytest.mark.resting
 def test_the_year_s_decision_is_not_lost_behind_a_campaign_s_that_was_recorded(district):
     district.record(district.file(campaign()), f"{OCCASION}=nam")
     file = district.file(paper("awards"))
@@ -47,6 +51,7 @@ def test_the_year_s_decision_is_not_lost_behind_a_campaign_s_that_was_recorded(d
     assert granted(district) == YEARS
 
 
+@pytest.mark.resting
 def test_the_page_takes_out_a_late_campaign_s_decision_and_records_the_year_s(district):
     district.record(district.file(campaign(month=11)), f"{OCCASION}=nam")
     key = f"chon-quyet-dinh-{district.events[0].position}"

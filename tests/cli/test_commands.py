@@ -11,6 +11,7 @@ from ledger.journal.mapper import Mandate
 from ledger.kernel.events import Chronicle
 from tests.api.office import ADJUSTED, CARD, DEPUTY, HEAD, LINES, UNIT
 from tests.given import A_DAY, SOMEBODY
+from tests.log.logged import Logged
 from tests.plain import codes_in
 
 ON_THE_DAY = {**ADJUSTED, "on": "2024-12-20"}
@@ -550,3 +551,22 @@ def test_an_act_corrects_an_entry_and_it_is_told_as_one_step(thidua, review):
     assert "trước đó ghi 8,00" in correction
     assert correction.endswith("lý do: gõ nhầm")
     assert "→ 8,50: điều chỉnh điểm" in printed
+
+
+def test_a_consistency_proof_of_two_leaves_is_the_first_leafs_sibling(
+    web, thidua, tmp_path, monkeypatch
+):
+    monkeypatch.setenv("THIDUA_DATA", str(tmp_path))
+    Logged(web.stand, tmp_path / "log").round()
+    status, printed, complained = thidua(web, "consistency", 1, 2)
+    assert status == 0, complained
+    (sibling,) = printed.splitlines()
+    assert f"index 0\n{sibling}\n" in thidua(web, "proof", 1)[1]
+
+
+def test_a_summary_that_differs_from_the_ledger_is_told_by_its_row(reviewed, thidua, tmp_path):
+    (file := tmp_path / "tong-hop.csv").write_text("Đơn vị,Tự chấm\nPX03,111\n", "utf-8")
+    words = "season", "compare", file, "--season", "2024", "--cluster", "C1"
+    status, printed, complained = thidua(reviewed, *words)
+    assert status == 0, complained
+    assert "dòng 2: PX03, tự chấm: tệp ghi 111,00, sổ cái có 928,50" in printed

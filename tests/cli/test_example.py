@@ -67,6 +67,7 @@ def files_in(folder):
     return {f.relative_to(folder): f.read_bytes() for f in folder.glob("**/*") if f.is_file()}
 
 
+@pytest.mark.resting
 def test_the_sample_is_the_example(run):
     assert files_in(PAPERS.parent) == files_in(CLONE / "examples/season")
     run("season", "sample", "excel", "--excel")
@@ -85,6 +86,7 @@ def test_the_guides_lines_print_what_it_shows(run, record):
     assert "I.2 Trật tự đô thị: 434,50" in run("explain", "2024", "SEN", "I.2", terminal=True)
 
 
+@pytest.mark.resting
 def test_the_example_has_no_serious_finding_one_overturned_cut_and_no_assumed_day_of_a_paper(
     run, record, stand
 ):
@@ -131,6 +133,7 @@ def test_the_councils_decision_moves_the_flag(run):
     assert flagged() == ["SEN"]
 
 
+@pytest.mark.resting
 def test_a_terminal_gets_a_few_lines_and_all_or_a_pipe_the_events(run, record):
     brief = run(*record, terminal=True)
     of_minutes = " ".join(brief.split("adjustments.csv")[1].split("examples/")[0].split())

@@ -74,6 +74,7 @@ def test_another_command_says_that_it_answers_in_vietnamese_and_json_stays(thidu
         assert thidua(reviewed, "--lang", "en", *words) == (*thidua(reviewed, *words)[:2], told)
 
 
+@pytest.mark.resting
 def test_only_what_was_typed_is_vietnamese(run, stand):
     for command, asked in QUESTIONS.items():
         assert vietnamese_in(run(command, *asked), stand.ledger) == [], command
@@ -86,6 +87,7 @@ def test_only_what_was_typed_is_vietnamese(run, stand):
     assert "points lost: 5.00" in run("explain", "2024", "CUC")
 
 
+@pytest.mark.resting
 def test_an_earlier_point_in_time_is_answered_and_named(run):
     earlier = run("explain", "2024", "SEN", "I.1", "--valid-on", "2024-12-17")
     assert ": 465.00 points" in earlier
@@ -98,6 +100,7 @@ def test_an_earlier_point_in_time_is_answered_and_named(run):
     assert "can still change this" in run("explain", "2024", "SEN", "--as-of", raised["position"])
 
 
+@pytest.mark.resting
 def test_a_correction_and_a_voiding_are_told(run, tmp_path):
     (line,) = json.loads(run("explain", "2024", "SEN", "I.1", "--json"))["lines"]
     decided = line["steps"][-1]
@@ -117,6 +120,7 @@ def test_a_correction_and_a_voiding_are_told(run, tmp_path):
         assert "Declared an error by event" in said
 
 
+@pytest.mark.resting
 def test_what_is_unknown_is_named_with_the_known_codes(run):
     for words, says in {
         "awards 2023": "There is no season 2023. Known codes: 2024.",

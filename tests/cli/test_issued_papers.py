@@ -29,6 +29,7 @@ def decision(*lines):
 
 
 @pytest.mark.parametrize("name", ["doi-chung", "hai-bang"])
+@pytest.mark.resting
 def test_the_citys_decision_waits_for_its_author_and_gives_each_table_its_award(district, name):
     file = SECTIONS / f"{name}.docx"
     assert "THÀNH PHỐ MẪU" in district.asks(file)["on_behalf_of"]
@@ -38,6 +39,7 @@ def test_the_citys_decision_waits_for_its_author_and_gives_each_table_its_award(
     assert {e.on_behalf_of for e in district.events} == {"UY-BAN-NHAN-DAN-THANH-PHO-MAU"}
 
 
+@pytest.mark.resting
 def test_the_page_leads_to_registering_the_author(district):
     clerk = district.preview(SECTIONS / "doi-chung.docx")
     preview = str(clerk.page.response.url)
@@ -53,6 +55,7 @@ def test_the_page_leads_to_registering_the_author(district):
     assert district.granted == {*OF_CITY, ("SEN", "CITY_FLAG")}
 
 
+@pytest.mark.resting
 def test_a_grant_in_a_sentence_is_named_as_not_recorded(district):
     file = SECTIONS / "co-trong-cau.docx"
     register_as_printed(district, file)
@@ -61,6 +64,7 @@ def test_a_grant_in_a_sentence_is_named_as_not_recorded(district):
     assert district.granted == OF_CITY
 
 
+@pytest.mark.resting
 def test_a_section_of_another_title_is_asked_once_and_can_be_left_out(district):
     file = SECTIONS / "danh-hieu-va-giay-khen.docx"
     ((key, asks),) = district.asks(file).items()
@@ -113,6 +117,7 @@ def test_an_ordinary_decision_is_not_asked_about(district, lines):
         ("party_ratings", ",Xếp loại", ",Xếp loại (dự kiến)"),
     ],
 )
+@pytest.mark.rotates
 def test_a_draft_is_neither_granted_nor_agreed_nor_official_unasked(district, name, old, new):
     file = district.file(paper(name, old, new))
     ((key, asks),) = district.asks(file).items()
@@ -140,6 +145,7 @@ def test_the_author_is_asked_only_if_the_letterhead_is_anothers(district, name, 
         assert new.strip(",") in district.asks(file)["on_behalf_of"]
 
 
+@pytest.mark.resting
 def test_a_clusters_table_on_the_organisers_form_shows_its_author(district):
     text = paper("adjustments", "UBND phường Mẫu Đào,,,", "UBND quận Mẫu,,,")
     assert "on_behalf_of" in district.asks(district.file(text))
@@ -147,12 +153,14 @@ def test_a_clusters_table_on_the_organisers_form_shows_its_author(district):
     assert re.search("tạm lấy: .*ghi thay cho [^;]*phường Mẫu Đào", said), said
 
 
+@pytest.mark.resting
 def test_a_deputys_letterhead_makes_the_review_the_deputys(district):
     text = paper("adjustments", "UBND phường Mẫu Đào,,,", "UBND phường Mẫu Mai,,,")
     district.record(district.file(text), "chon-san-bang=nhap")
     assert {e.on_behalf_of for e in district.events} == {"MAI"}
 
 
+@pytest.mark.resting
 def test_the_committees_grades_are_no_party_ratings(district):
     assert district.asks(GRADED / "ubnd.docx").keys() == {"on_behalf_of", "rated_by"}
     clerk = district.preview(GRADED / "ubnd.docx")
@@ -162,6 +170,7 @@ def test_the_committees_grades_are_no_party_ratings(district):
     assert district.events[-1].facts.rated_by == "Quận ủy Mẫu"
 
 
+@pytest.mark.resting
 def test_a_list_takes_no_rater_from_the_one_before(district):
     first, _, last = paper("party_ratings").rpartition("4,")
     district.record(district.file(first))
@@ -169,6 +178,7 @@ def test_a_list_takes_no_rater_from_the_one_before(district):
     assert district.asks(district.file(rest)).keys() == {"rated_by"}
 
 
+@pytest.mark.resting
 def test_a_ward_is_read_by_its_people_and_with_its_district(district):
     district.record(LISTS / "ten-day-du.docx")
     assert district.granted == {(unit, "LOCAL_MERIT") for unit in ("SEN", "DAO", "MAI", "CUC")}
@@ -182,6 +192,7 @@ def test_a_ward_of_another_district_is_asked_and_not_dropped_with_the_others(dis
     assert district.granted == {("SEN", "LOCAL_MERIT")}
 
 
+@pytest.mark.resting
 def test_one_answer_leaves_out_the_bodies_outside_the_ledger(district):
     file = LISTS / "thanh-pho.docx"
     assert "«Sở Tài chính», «UBND xã Lạ Bình»" in district.asks(file)["chon-ngoai-so"]
@@ -191,6 +202,7 @@ def test_one_answer_leaves_out_the_bodies_outside_the_ledger(district):
     assert district.granted == {("DAO", "CITY_MERIT")}
 
 
+@pytest.mark.resting
 def test_one_control_leaves_them_out_on_the_page(district):
     clerk = district.preview(LISTS / "xep-loai.csv")
     assert "«Đảng bộ Quân sự quận», «Chi bộ Tòa án nhân dân quận»" in clerk.page.main.text

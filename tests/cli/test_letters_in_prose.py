@@ -1,5 +1,7 @@
 """What `thidua record` makes of a letter in prose, and of its corrected copy."""
 
+import pytest
+
 from tests.cli.issued import AS
 from tests.tables.papers_in_prose import paper
 
@@ -21,6 +23,7 @@ def test_a_letter_is_known_by_its_subject_and_has_no_ignored_column(district, tm
     assert stored(district) == (("MAI",), file.read_bytes())
 
 
+@pytest.mark.resting
 def test_a_correction_cites_the_corrected_letter_and_never_the_first(district, tmp_path):
     correcting = "paper=correct", "correct=Bản đính chính"
     district.record(letter(tmp_path, "Mai"))
@@ -35,6 +38,7 @@ def test_prose_in_a_text_file_is_told_to_come_as_word(district, tmp_path):
     assert "hãy gửi tệp Word" in district.record(file, status=1)
 
 
+@pytest.mark.resting
 def test_a_corrected_decision_cites_its_file_or_the_signed_copy_sent_with_it(district, tmp_path):
     def record(unit, *words):
         head = "3/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc khen thưởng năm 2024"

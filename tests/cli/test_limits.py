@@ -21,6 +21,7 @@ def nest_budget(office, levels):
     office.edit("criteria", "RIVER,A,,", "\n".join([*groups, f"RIVER,A,{parents[-1]},"]))
 
 
+@pytest.mark.resting
 def test_criteria_beyond_the_deepest_level_are_refused(office):
     nest_budget(office, 2000)
     said = office.refused()
@@ -28,7 +29,7 @@ def test_criteria_beyond_the_deepest_level_are_refused(office):
     assert len(said.splitlines()) < 5
 
 
-@pytest.mark.parametrize("levels", [30, pytest.param(1200, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("levels", [30, pytest.param(1200, marks=pytest.mark.resting)])
 def test_stored_criteria_of_any_depth_are_exported(office, monkeypatch, tmp_path, levels):
     nest_budget(office, levels)
     with monkeypatch.context() as earlier_release:
@@ -45,6 +46,7 @@ def test_stored_criteria_of_any_depth_are_exported(office, monkeypatch, tmp_path
 @pytest.mark.parametrize(
     "row", ["ALDER,B,,many,2024-12-05,Note {},Why,", "NO{},B,,1,2024-12-05,N,W,"]
 )
+@pytest.mark.resting
 def test_a_hundred_faults_are_listed_and_the_rest_counted(office, row):
     office.add("adjustments", *map(row.format, range(5000)))
     *faults, count = office.refused().splitlines()
@@ -64,6 +66,7 @@ def test_a_reason_that_is_too_long_is_refused_with_the_limit(office):
     assert "The text has more than 4000 characters." in office.refused()
 
 
+@pytest.mark.resting
 def test_empty_formatted_rows_change_nothing_and_keep_the_numbers_of_later_rows(office):
     book, table = openpyxl.Workbook(), office.folder / "adjustments.csv"
     *rows, last = csv.reader(table.read_text().splitlines())

@@ -138,6 +138,7 @@ def test_the_sample_gives_the_results_of_its_readme(office):
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
+@pytest.mark.resting
 def test_the_next_commands_work_and_vietnamese_points_to_english(office, language):
     said = office.run("--lang", language, "load", office.folder)
     commands = [line.split(" thidua ")[1] for line in said.splitlines() if "THIDUA_DATA=" in line]
@@ -149,6 +150,7 @@ def test_the_next_commands_work_and_vietnamese_points_to_english(office, languag
         assert ("For English: thidua --lang en" in output) == (language == "vi")
 
 
+@pytest.mark.resting
 def test_a_dry_run_lists_the_events_and_a_second_load_has_none(office):
     listed = [line.split() for line in office.records_nothing("--dry-run").splitlines()]
     office.load()
@@ -225,6 +227,7 @@ def test_a_founded_ledger_needs_a_clerk_and_gets_the_bodies_that_it_lacks(office
     assert office.totals() == TOTALS
 
 
+@pytest.mark.resting
 def test_a_row_that_left_the_folder_stays_in_the_ledger_if_the_user_says_so(loaded):
     loaded.drop("adjustments", "CEDAR")
     assert "No row lists 1 of the facts" in loaded.refused()
@@ -232,6 +235,7 @@ def test_a_row_that_left_the_folder_stays_in_the_ledger_if_the_user_says_so(load
     assert loaded.totals() == TOTALS
 
 
+@pytest.mark.resting
 def test_the_next_season_loads_into_the_same_ledger(loaded):
     for file in (*loaded.folder.glob("*.csv"), loaded.folder / "season.toml"):
         if file.stem != "units":
@@ -263,6 +267,7 @@ EDITS = {
 
 
 @pytest.mark.parametrize(("table", "old", "new", "column", "moved"), EDITS.values(), ids=EDITS)
+@pytest.mark.rotates
 def test_an_edited_row_is_refused_until_it_is_corrected(loaded, table, old, new, column, moved):
     loaded.edit(table, old, new)
     said = loaded.refused()
@@ -274,6 +279,7 @@ def test_an_edited_row_is_refused_until_it_is_corrected(loaded, table, old, new,
     assert "skipped" not in said
 
 
+@pytest.mark.resting
 def test_several_corrections_of_one_line_and_a_new_row_go_in_one_load(loaded):
     loaded.edit("adjustments", "480,430", "480,420")
     loaded.edit("adjustments", "430,440", "420,440")
@@ -285,6 +291,7 @@ def test_several_corrections_of_one_line_and_a_new_row_go_in_one_load(loaded):
     loaded.records_nothing()
 
 
+@pytest.mark.resting
 def test_a_reviewed_self_score_is_corrected_together_with_the_rows(loaded):
     loaded.edit("self_scores", "BIRCH,A,470", "BIRCH,A,460")
     loaded.edit("adjustments", "285.5", "280")
@@ -295,6 +302,7 @@ def test_a_reviewed_self_score_is_corrected_together_with_the_rows(loaded):
     loaded.records_nothing()
 
 
+@pytest.mark.resting
 def test_a_correction_changes_the_points_that_the_council_saw_only_with_its_row(loaded):
     loaded.edit("adjustments", "430,440", "430,435")
     assert "council_decisions.csv, row 2, column from_points" in loaded.refused(*CORRECT)
@@ -303,6 +311,7 @@ def test_a_correction_changes_the_points_that_the_council_saw_only_with_its_row(
     assert [loaded.case("ALDER", day).points for day in (9, 16)] == [890, 900]
 
 
+@pytest.mark.resting
 def test_a_document_of_two_units_is_corrected_for_one(loaded):
     loaded.edit("reprimands", "ALDER,reprimand", "ALDER,reminder")
     loaded.load(*CORRECT)
@@ -313,6 +322,7 @@ def test_a_document_of_two_units_is_corrected_for_one(loaded):
     loaded.records_nothing()
 
 
+@pytest.mark.resting
 def test_a_second_fact_with_the_same_points_is_taken_if_both_are_listed(loaded):
     loaded.add("adjustments", "CEDAR,A,,439.99,2024-12-07,River note 8,Confirmed,")
     assert "adjustments.csv: 1 new" in loaded.load()
@@ -326,6 +336,7 @@ def test_a_second_fact_with_the_same_points_is_taken_if_both_are_listed(loaded):
         ("party_ratings", "ELDER,COMPLETED,2024-12-10,Notice 89,Late"),
     ],
 )
+@pytest.mark.resting
 def test_a_row_before_a_loaded_step_is_recorded_in_its_turn(loaded, table, row):
     loaded.add(table, row)
     assert f"{table}.csv: 1 new" in loaded.load()
@@ -334,6 +345,7 @@ def test_a_row_before_a_loaded_step_is_recorded_in_its_turn(loaded, table, row):
     loaded.records_nothing()
 
 
+@pytest.mark.resting
 def test_a_row_before_a_step_that_no_table_has_is_refused(loaded):
     paper = {"printed": "Hill note 3", "date": "2024-12-09"}
     body = {"criterion": "C", "points": "170", "seen": "175", "reason": "Late", "on": "2024-12-09"}
@@ -343,6 +355,7 @@ def test_a_row_before_a_step_that_no_table_has_is_refused(loaded):
     assert "which a table cannot do. Use «thidua act»" in loaded.refused(*CORRECT)
 
 
+@pytest.mark.resting
 def test_a_late_row_must_fit_the_points_from_which_the_next_row_starts(loaded):
     loaded.add("adjustments", "ALDER,A,,435,2024-12-07,River note 9,Late,")
     assert "adjustments.csv, row 2, column from_points" in loaded.refused()
@@ -352,6 +365,7 @@ def test_a_late_row_must_fit_the_points_from_which_the_next_row_starts(loaded):
     ("old", "new"),
     [("450,2024-12-05", "450,2024-12-10"), ("440,2024-12-09", "440,2024-12-04")],
 )
+@pytest.mark.resting
 def test_a_corrected_day_that_passes_another_step_of_its_line_changes_their_order(office, old, new):
     office.add("adjustments", "FERN,A,,450,2024-12-05,N1,Late,", "FERN,A,,440,2024-12-09,N2,Late,")
     office.add("adjustments", "FERN,B,,270,2024-12-02,N0,This opens the review,")
@@ -362,6 +376,7 @@ def test_a_corrected_day_that_passes_another_step_of_its_line_changes_their_orde
     assert office.totals()["FERN"] == "892"
 
 
+@pytest.mark.resting
 def test_days_that_keep_their_order_are_corrected_and_the_replaced_events_are_named(office):
     office.add("adjustments", "FERN,A,,450,2024-12-05,N1,Late,", "FERN,A,,440,2024-12-09,N2,Late,")
     office.load()
@@ -373,6 +388,7 @@ def test_days_that_keep_their_order_are_corrected_and_the_replaced_events_are_na
     assert office.totals()["FERN"] == "887"
 
 
+@pytest.mark.resting
 def test_an_award_that_lost_its_grounds_is_named_by_every_later_load(office):
     office.drop("awards", "CEDAR")
     assert "No award breaks the rules" in office.load()
@@ -394,6 +410,7 @@ def test_a_late_row_of_another_line_is_taken_and_its_award_is_judged_with_it(loa
     assert "flagged for review" not in said
 
 
+@pytest.mark.resting
 def test_a_load_is_one_act_but_one_row_can_be_voided_and_is_then_asked_about(loaded):
     assert len({event.act for event in loaded.ledger.journal.since(0)}) == 1
     (event,) = loaded.steps("GORSE", "criterion-adjusted")
@@ -405,6 +422,7 @@ def test_a_load_is_one_act_but_one_row_can_be_voided_and_is_then_asked_about(loa
     assert loaded.totals() == TOTALS
 
 
+@pytest.mark.resting
 def test_a_fact_that_was_entered_by_an_act_is_recognised(loaded):
     paper = {"printed": "Hill note 3", "date": "2024-12-07"}
     body = {"criterion": "C", "points": "170", "seen": "175", "reason": "Late", "on": "2024-12-07"}
@@ -414,6 +432,7 @@ def test_a_fact_that_was_entered_by_an_act_is_recognised(loaded):
     assert "0 new, 8 already recorded" in loaded.records_nothing()
 
 
+@pytest.mark.resting
 def test_an_empty_status_does_not_turn_a_refusal_into_a_grant(loaded):
     loaded.edit("awards", "GORSE,CITY_MERIT,REFUSED", "GORSE,CITY_MERIT,")
     assert "other rows say GRANTED" in loaded.refused(*CORRECT)
@@ -425,6 +444,7 @@ def test_an_empty_status_does_not_turn_a_refusal_into_a_grant(loaded):
     ("steps", "notes", "words"),
     [([("175", "170")], 2, "cites several"), ([("175", "170"), ("170", "168")], 1, "any of the")],
 )
+@pytest.mark.resting
 def test_a_row_corrects_only_one_event_that_it_can_restate(loaded, steps, notes, words):
     papers = [{"printed": f"Hill note {3 + n}", "date": "2024-12-07"} for n in range(notes)]
     for seen, points in steps:
@@ -435,6 +455,7 @@ def test_a_row_corrects_only_one_event_that_it_can_restate(loaded, steps, notes,
     assert words in loaded.refused(*CORRECT)
 
 
+@pytest.mark.resting
 def test_leaders_need_their_cluster_if_a_unit_changed_clusters(office):
     office.edit("units", "RIVER,2024-01-01,,WARD\nCEDAR", "RIVER,2024-03-01,,WARD\nCEDAR")
     office.edit("units", "kind\n", "kind\nBIRCH,Birch Ward,HILL,2024-01-01,2024-02-29,WARD\n")
@@ -468,6 +489,7 @@ def test_reviews_are_opened_but_never_completed(loaded):
 
 
 @pytest.mark.parametrize("scorer", ["HEAD", "STANDING_BODY"])
+@pytest.mark.resting
 def test_a_criterion_that_awaits_its_scorer_is_named_until_it_has_a_row(office, scorer):
     office.edit("criteria", "HILL,B,,Order,300,graded,SELF", f"HILL,B,,Order,300,graded,{scorer}")
     assert "GORSE has a provisional total" in office.load()
@@ -510,6 +532,7 @@ def test_a_document_is_forwarded_once_and_an_absent_day_of_sending_is_marked(off
 
 @pytest.mark.parametrize(("itemises", "total"), [("yes", "960"), ("no", "950")])
 @pytest.mark.parametrize(("code", "points"), [("TONG-DIEM", 960), ("G", 765)])
+@pytest.mark.rotates
 def test_a_row_may_state_a_group_or_the_total(office, code, points, itemises, total):
     office.edit("criteria", "RIVER,A,,", "RIVER,G,,Both,800,,\nRIVER,A,G,")
     office.edit("criteria", "RIVER,B,,", "RIVER,B,G,")
@@ -526,6 +549,7 @@ def test_a_row_may_state_a_group_or_the_total(office, code, points, itemises, to
     assert "No row lists" not in office.records_nothing()
 
 
+@pytest.mark.resting
 def test_the_council_may_deduct_for_a_reprimand(office):
     office.edit("council_decisions", "file\n", "file,reprimand\n")
     office.edit("council_decisions", ".txt\n", ".txt,\n")
@@ -544,6 +568,7 @@ def test_the_council_sets_a_total_only_after_the_cluster_has_finished(office):
     assert "only after the cluster has finished" in office.refused()
 
 
+@pytest.mark.resting
 def test_a_revision_that_flags_an_award_is_not_said_to_lose_its_reason(loaded):
     loaded.add("party_ratings", "ALDER,GOOD,2024-12-31,Notice 92,Rated again")
     said = loaded.load()

@@ -55,6 +55,7 @@ def test_a_criterion_that_lost_its_last_zero_is_named_with_the_cause(load):
         assert "may have changed 1.10 to 1.1" in load(changed, status=1)
 
 
+@pytest.mark.resting
 def test_a_number_that_may_be_two_of_the_ledgers_criteria_counts_only_if_its_format_tells(
     load, stand
 ):

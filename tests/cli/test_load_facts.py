@@ -106,6 +106,7 @@ def test_the_order_of_one_day_follows_from_the_file(office, rows, points):
     assert office.total("ELM") == points + 380
 
 
+@pytest.mark.resting
 def test_the_order_of_one_day_is_asked_once_and_can_be_corrected(office):
     rows = f"{CHANGES}\nELM,I,540,2024-12-05,N1,Late\nELM,I,530,2024-12-05,N2,Late\n"
     rows += "ELM,I,545,2024-12-03,N0,A forgotten row is no sign that the file runs upwards\n"
@@ -119,6 +120,7 @@ def test_the_order_of_one_day_is_asked_once_and_can_be_corrected(office):
     assert office.total("ELM") == 910
 
 
+@pytest.mark.resting
 def test_a_row_that_is_corrected_back_counts_again(office):
     for points in (350, 305, 350, 305):
         office.load(*CORRECT, adjustments=f"{CHANGES}\nELM,II,{points},2024-12-05,N1,Late\n")
@@ -136,6 +138,7 @@ def test_a_corrected_letter_moves_its_reprimand_to_the_other_unit(office, stand)
     assert [e.facts.documents[0].units for e in office.events("batch-forwarded")] == [("ASH",)]
 
 
+@pytest.mark.resting
 def test_a_removed_row_is_kept_or_voided_as_the_user_says(office, stand):
     kept = f"{CHANGES}\nASH,I,520,2024-12-05,N1,Late\n"
     office.load(adjustments=f"{kept}ELM,I,540,2024-12-05,N1,Late\n")
@@ -184,6 +187,7 @@ def test_a_fact_that_an_act_corrected_outlives_a_late_row(office, stand):
     assert [office.total("ELM", day) for day in (5, 10)] == [920, 890]
 
 
+@pytest.mark.resting
 def test_a_fact_of_an_act_is_never_taken_for_a_removed_row(office, stand):
     office.load(adjustments=f"{CHANGES}\nELM,I,540,2024-12-05,N1,Late\n")
     adjust(stand, "II", "370", "380")
@@ -203,6 +207,7 @@ def adjust(stand, criterion, points, seen, **more):
     put(stand.ledger, "scorecard.adjust", {"season": "2024", "unit": "ELM"}, body, by=IMPORTER)
 
 
+@pytest.mark.resting
 def test_a_cell_that_is_filled_or_emptied_later_is_a_correction(office):
     letters = f"{LETTERS},subject\nELM,reprimand,2024-11-05,11/VP,\n"
     rows = f"{CHANGES},reprimand\nELM,II,370,2024-12-05,N1,Late,\n"

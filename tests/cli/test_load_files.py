@@ -92,6 +92,7 @@ def cells(stand, folder):
 
 
 @pytest.mark.parametrize("save", [as_csv, as_workbook])
+@pytest.mark.resting
 def test_files_as_spreadsheets_save_them_give_the_same_result(stand, load, folder, save):
     expected = cells(stand, folder)
     for file in sorted(folder.glob("*.csv")):
@@ -110,6 +111,7 @@ def test_files_as_spreadsheets_save_them_give_the_same_result(stand, load, folde
     assert totals(stand) == TOTALS
 
 
+@pytest.mark.resting
 def test_a_day_with_two_meanings_is_not_guessed(stand, load, folder):
     (folder / "reprimands.csv").write_text(
         "unit,kind,date,document\nALDER,reprimand,11/05/2024,11/UBND-VP\n"
@@ -181,6 +183,7 @@ def test_the_same_small_folder_serves_the_next_year(stand, load, smallest):
     assert "2025" in load(smallest, "--year", 2025)
 
 
+@pytest.mark.resting
 def test_a_default_never_contradicts_the_ledger(stand, load, folder):
     (awards := folder / "awards.csv").rename(kept := folder.parent / "awards.csv")
     load(folder)
@@ -216,6 +219,7 @@ def test_no_file_or_column_is_ignored_in_silence(load, folder):
     assert "bỏ qua" not in said
 
 
+@pytest.mark.resting
 def test_a_misspelt_column_is_a_question_and_a_shortened_name_of_a_file_is_read(
     stand, load, folder
 ):
@@ -289,12 +293,14 @@ def adjust_birch(folder, column, points, before="", reprimand=""):
     )
 
 
+@pytest.mark.resting
 def test_a_difference_is_told_that_points_are_the_new_points(load, folder):
     for mistake in ("delta", -10), ("points", -10), ("points", 501), ("points", -10, "", "R"):
         adjust_birch(folder, *mistake)
         assert "new points, not the difference" in load(folder, status=1), mistake
 
 
+@pytest.mark.resting
 def test_a_fall_by_over_three_quarters_gets_a_note_unless_from_points_is_given(load, folder):
     for points, before in ("100", ""), ("99.99", "400"):
         adjust_birch(folder, "points", points, before)

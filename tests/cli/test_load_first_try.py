@@ -151,6 +151,7 @@ def test_the_total_of_the_criteria_may_stand_in_their_column_of_codes(stand, loa
     assert results(stand, ["ELM"])["ELM"][0] == 940
 
 
+@pytest.mark.resting
 def test_an_answer_holds_after_its_column_has_moved(load):
     header, row = YEAR["Adjustments"].splitlines()
     said = load(Adjustments=f"{header},Weight\n{row},7", status=1)

@@ -187,7 +187,7 @@ def calls_to_load(new_ledger, folder, year):
     return sum(map(len, year.tables.values())), [counts["calls"] for counts in spent]
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_ten_times_the_rows_take_at_most_twelve_times_the_calls(new_ledger, tmp_path):
     _, (few_rows, few), (many_rows, many) = (
         calls_to_load(new_ledger, tmp_path / str(n), Year(0, clusters, per_cluster=7))

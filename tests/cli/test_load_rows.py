@@ -152,8 +152,8 @@ def story(new_ledger, folder, seed, *, at_once):
         return first, answers(stand), results(stand, year.totals)
 
 
-@pytest.mark.rotates
 @pytest.mark.parametrize("seed", range(2))
+@pytest.mark.resting
 def test_one_load_and_a_load_for_each_row_give_equal_answers(new_ledger, tmp_path, seed):
     at_once = story(new_ledger, tmp_path / "at once", seed, at_once=True)
     by_row = story(new_ledger, tmp_path / "by row", seed, at_once=False)

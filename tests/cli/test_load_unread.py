@@ -226,6 +226,7 @@ def test_files_that_contradict_each_other_on_the_order_are_named(stand, base):
     assert re.match("adjustments.csv.*reprimands.csv", str(read(stand, base)[1][0]))
 
 
+@pytest.mark.resting
 def test_a_load_lists_the_awards_that_the_register_faults(stand, load, tmp_path):
     year = Year(0, clusters=1)
     year.tables["awards"].clear()

@@ -160,6 +160,7 @@ def test_a_mended_file_leaves_what_the_right_one_would(
     assert entries(stand.ledger) == right_first[1]
 
 
+@pytest.mark.resting
 def test_a_file_in_any_other_spelling_is_the_same_file(stand):
     enter(stand.ledger, *PAPERS)
     for turn, paper in product(range(SPELLINGS), PAPERS):
@@ -207,6 +208,7 @@ def granted(stand):
     return {unit for unit, _ in results(stand.ledger)["awards"]}
 
 
+@pytest.mark.resting
 def test_an_abandoned_file_leaves_nothing_in_the_next_ones_draft(stand, drop):
     enter(stand.ledger, *PAPERS[:3])
     assert "Mẫu Mai" in drop(KeptPaper("W01", "nham.csv")).press("Đưa vào phiếu")
@@ -216,6 +218,7 @@ def test_an_abandoned_file_leaves_nothing_in_the_next_ones_draft(stand, drop):
     assert granted(stand) == {"SEN", "DAO"}
 
 
+@pytest.mark.resting
 def test_an_abandoned_list_of_ratings_leaves_neither_rows_nor_heading(stand, drop, right_first):
     enter(stand.ledger, REPRIMANDS, REVIEW)
     other = reworded(RATINGS, "số 88", "số 7", "30/11", "01/11")._replace(name="nham.csv")
@@ -227,6 +230,7 @@ def test_an_abandoned_list_of_ratings_leaves_neither_rows_nor_heading(stand, dro
     assert entries(stand.ledger) == right_first[1]
 
 
+@pytest.mark.resting
 def test_a_mended_review_shows_no_raise_and_a_mended_decision_no_third_award(stand, run):
     run(KeptPaper("W03", "ra-soat-nham.csv"))
     run(KeptPaper("W03", "khen-nham.csv"))
@@ -312,6 +316,7 @@ def test_a_page_records_no_difference_without_an_answer_and_its_reason(stand, dr
     assert granted(stand) == {"SEN", "DAO"}
 
 
+@pytest.mark.resting
 def test_ten_times_the_units_take_at_most_twelve_times_the_calls(postgres, template, tmp_path):
     def calls(clusters):
         """Return those of the first sending, of files saved anew, and of mended ones."""
@@ -352,6 +357,7 @@ def levels(stand):
 
 
 @pytest.mark.parametrize("right", [REVIEW, RATINGS, DECISION], ids=lambda paper: paper.name)
+@pytest.mark.resting
 def test_a_mended_number_reaches_every_entry_of_its_paper(stand, run, right_first, right):
     wrong = reworded(right, "số 09", "số 90", "số 88", "số 68", "120", "210")
     first = only(wrong, DAO, MAI, CUC) if right is REVIEW else wrong._replace(rows=wrong.rows[:1])
@@ -361,6 +367,7 @@ def test_a_mended_number_reaches_every_entry_of_its_paper(stand, run, right_firs
     assert (results(stand.ledger), entries(stand.ledger)) == right_first
 
 
+@pytest.mark.resting
 def test_a_reason_alone_does_not_replace_what_may_be_another_paper(stand, run):
     enter(stand.ledger, RATINGS, DECISION)
     other = with_cell(reworded(RATINGS, "số 88", "số 91"), 0, level="Hoàn thành nhiệm vụ")
@@ -385,6 +392,7 @@ def test_an_issuer_that_is_filled_in_later_is_a_difference_only_if_it_is_another
     assert {said[0][0]: said[3] for said in entries(stand.ledger)} == {"45": False, "41": True}
 
 
+@pytest.mark.resting
 def test_a_review_that_had_the_wrong_unit_is_asked_about_and_an_annex_is_not(stand, run):
     review = REVIEW._replace(head=[DAO, "BẢNG RÀ SOÁT ĐIỂM NĂM 2024", REVIEW.head[2]])
     review = reworded(review, "Biên bản số 09/BB", "Báo cáo số 07/BC")
@@ -397,6 +405,7 @@ def test_a_review_that_had_the_wrong_unit_is_asked_about_and_an_annex_is_not(sta
 
 @pytest.mark.parametrize("rows", [slice(None), slice(2)], ids=["whole-list", "changes-only"])
 @pytest.mark.parametrize("way", [by_command, by_page])
+@pytest.mark.rotates
 def test_a_revision_that_had_the_wrong_row_is_taken_back(request, stand, rows, way):
     def later(*changed):
         paper = reworded(RATINGS, "số 88", "số 91", "16/12", "18/12")
@@ -411,6 +420,7 @@ def test_a_revision_that_had_the_wrong_row_is_taken_back(request, stand, rows, w
     assert [levels(stand)[u] for u in ("MAI", "SEN")] == ["NOT_COMPLETED", "EXCELLENT"]
 
 
+@pytest.mark.resting
 def test_minutes_that_were_taken_for_a_review_are_corrected_and_then_lock(stand, run, right_first):
     wrong = REVIEW
     for n in (0, 3, 6, 9):
@@ -420,6 +430,7 @@ def test_minutes_that_were_taken_for_a_review_are_corrected_and_then_lock(stand,
     assert results(stand.ledger)["ranks"] == right_first[0]["ranks"]
 
 
+@pytest.mark.resting
 def test_a_deduction_that_locked_minutes_do_not_have_comes_to_nothing(stand, run):
     enter(stand.ledger, REPRIMANDS, REVIEW)
     run(with_cell(REVIEW, 10, points=410, note=""), "--correct", REASON)
@@ -461,6 +472,7 @@ def test_a_draft_is_asked_about_also_while_it_has_no_number(run, paper):
     assert "đã được ký" in run(draft, status=1)
 
 
+@pytest.mark.resting
 def test_a_mended_review_that_moves_an_agreed_total_is_asked_about_and_the_way_works(stand, run):
     review = REVIEW._replace(
         head=[DAO, "BẢNG RÀ SOÁT ĐIỂM NĂM 2024", "Số: 07/BC-CTĐ", "Mẫu, ngày 10 tháng 12 năm 2024"]
@@ -473,6 +485,7 @@ def test_a_mended_review_that_moves_an_agreed_total_is_asked_about_and_the_way_w
     assert totals(stand)["SEN"] == 952.5
 
 
+@pytest.mark.resting
 def test_a_head_who_has_locked_the_cards_is_told_who_takes_the_entry_back(stand, thidua, tmp_path):
     def run(*words, **more):
         status, *said = thidua(SimpleNamespace(stand=stand), *words, **more)

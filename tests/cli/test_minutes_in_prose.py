@@ -186,6 +186,7 @@ def reviewed(district):
     return district
 
 
+@pytest.mark.resting
 def test_a_review_and_its_minutes_are_recorded_without_an_answer(reviewed, stand):
     applied = {(unit, e.criterion, e.after) for unit, e in valid(stand, ReprimandApplied)}
     assert applied == {("CUC", "I.2", 400), ("MAI", "I.2", 420)}
@@ -200,6 +201,7 @@ def test_a_review_and_its_minutes_are_recorded_without_an_answer(reviewed, stand
     assert nominated(stand) == NOMINATED
 
 
+@pytest.mark.resting
 def test_what_minutes_leave_unclear_is_asked_and_their_counts_are_checked(reviewed, stand):
     def asks(old, new):
         return reviewed.asks(reviewed.file(MINUTES.replace(old, new)))
@@ -216,6 +218,7 @@ def test_what_minutes_leave_unclear_is_asked_and_their_counts_are_checked(review
     assert nominated(stand) == NOMINATED
 
 
+@pytest.mark.resting
 def test_a_mended_nominee_is_a_correction_and_the_old_file_revives_nothing(reviewed, stand):
     wrong = MINUTES.replace(", phường Mẫu Mai.", ", phường Mẫu Cúc.")
     reviewed.record(reviewed.file(wrong))

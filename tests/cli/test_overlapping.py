@@ -44,6 +44,7 @@ def test_a_run_that_is_overtaken_plans_again(district, monkeypatch, moment):
     assert len(batches(ledger)) == 1
 
 
+@pytest.mark.resting
 def test_a_run_that_another_paper_overtakes_is_recorded(district, monkeypatch):
     ledger = district.stand.ledger
     other = LISTED.replace(b"45/", b"46/").replace(b"21/05", b"22/05")
@@ -52,6 +53,7 @@ def test_a_run_that_another_paper_overtakes_is_recorded(district, monkeypatch):
     assert len(batches(ledger)) == 2
 
 
+@pytest.mark.resting
 def test_a_page_does_not_record_what_a_command_has_recorded_meanwhile(district):
     ledger = district.stand.ledger
     clerk = dropped(signed_in(district.stand), "a.csv", LISTED)

@@ -2,12 +2,15 @@
 
 import re
 
+import pytest
+
 from tests.cli.issued import district
 from tests.tables.papers_in_prose import paper
 
 __all__ = ["district"]
 
 
+@pytest.mark.resting
 def test_the_command_shows_the_sentence_and_takes_awards_and_an_edited_name(district, tmp_path):
     sentence = (
         "Điều 1. Tặng Cờ thi đua cho UBND phường Mẫu Đào và Giấy khen cho UBND phường Mẫu Mai, "

@@ -77,6 +77,7 @@ def changed(folder, paper, old, new):
     return file
 
 
+@pytest.mark.resting
 def test_papers_that_are_sent_again_are_not_recorded_again(run, stand, tmp_path):
     run("record", *PAPERS, *AS)
     before = stored(stand)
@@ -126,6 +127,7 @@ attach = { document = "signed.pdf" }
 """
 
 
+@pytest.mark.resting
 def test_the_minutes_of_a_clusters_only_meeting_agree_its_scores(run, stand, tmp_path):
     review = changed(tmp_path, PAPERS[1], "BIÊN BẢN HỌP THỐNG NHẤT ĐIỂM", "KẾT QUẢ RÀ SOÁT")
     run("record", changed(tmp_path, review, "Biên bản số 09/BB", "Thông báo số 09/TB"), *AS)
@@ -175,6 +177,7 @@ def review_of(folder, day, *rows):
     return file
 
 
+@pytest.mark.resting
 def test_reviews_that_are_found_late_go_in_at_their_own_days(run, stand, tmp_path):
     def line(unit, code, *days):
         cuts = (stand.ledger.cut(None, date(2024, 12, day))[0] for day in days)
@@ -215,6 +218,7 @@ def costs(stand):
     return [p.cost_text for p in reprimands(stand.ledger, "2024").papers if p.state == "APPLIED"]
 
 
+@pytest.mark.resting
 def test_a_notes_papers_are_shown_and_applied_with_their_amounts(run, stand, tmp_path):
     note = "Bị phê bình tại văn bản 45/UBND-VP (trừ 5 điểm); nhắc nhở tại CV 81/UBND-VP: -2đ"
     minutes = minutes_noting(run, tmp_path, note)
@@ -225,6 +229,7 @@ def test_a_notes_papers_are_shown_and_applied_with_their_amounts(run, stand, tmp
     assert costs(stand) == ["trừ 5 điểm ở tiêu chí I.2", "trừ 2 điểm ở tiêu chí I.2"]
 
 
+@pytest.mark.resting
 def test_an_amount_that_the_note_lacks_is_asked(run, stand, tmp_path):
     minutes = minutes_noting(run, tmp_path, "Theo 45/UBND-VP và 81/UBND-VP")
     first, second = re.findall(r"Cần hỏi: .*--choose (\S+)=", run("record", minutes, *AS, status=1))
@@ -234,6 +239,7 @@ def test_an_amount_that_the_note_lacks_is_asked(run, stand, tmp_path):
     assert costs(stand) == ["trừ 6 điểm ở tiêu chí I.2", "trừ 2 điểm ở tiêu chí I.2"]
 
 
+@pytest.mark.resting
 def test_a_paper_that_is_chosen_for_a_line_bears_its_whole_cut(run, stand, tmp_path):
     minutes = minutes_noting(run, tmp_path, "Theo 81/UBND-VP")
     first, second = re.findall(r"--choose (\S+tru-\S+)=", run("record", minutes, *AS, "--dry-run"))
@@ -241,6 +247,7 @@ def test_a_paper_that_is_chosen_for_a_line_bears_its_whole_cut(run, stand, tmp_p
     assert costs(stand) == ["trừ 8 điểm ở tiêu chí I.2"]
 
 
+@pytest.mark.resting
 def test_page_and_command_record_the_same_facts(run, loaded, stand, postgres, template):
     run("record", *PAPERS, *AS)
     with standing(postgres, template) as other:
@@ -260,6 +267,7 @@ def test_page_and_command_record_the_same_facts(run, loaded, stand, postgres, te
 
 
 @pytest.mark.parametrize(("without", "in_json"), [((), 2), (("--kept-from", "2025-01-01"), 36)])
+@pytest.mark.resting
 def test_what_was_due_before_the_ledger_is_counted_and_not_overdue(loaded, stand, without, in_json):
     run = loaded(stand, without)
     run("record", *PAPERS, *AS)
@@ -286,6 +294,7 @@ def test_a_ledger_is_not_kept_from_a_day_to_come(thidua, stand):
     assert "muộn hơn ngày mở sổ" in complained
 
 
+@pytest.mark.resting
 def test_a_dry_run_and_a_refused_file_store_nothing(run, stand, tmp_path):
     before = stored(stand)
     assert "từ 440,50 thành 432,50" in run("record", *PAPERS, *AS, "--dry-run")
@@ -300,6 +309,7 @@ def test_a_dry_run_and_a_refused_file_store_nothing(run, stand, tmp_path):
     assert stored(stand) == before
 
 
+@pytest.mark.resting
 def test_a_refusal_prints_the_command_that_answers_it(run, stand, tmp_path):
     file = changed(tmp_path, PAPERS[1], "Hai công trình vi phạm chưa xử lý xong", "")
     (again,) = re.findall(
@@ -310,12 +320,14 @@ def test_a_refusal_prints_the_command_that_answers_it(run, stand, tmp_path):
     assert "Theo kết quả kiểm tra" in run("explain", "2024", "SEN", "I.2")
 
 
+@pytest.mark.resting
 def test_explain_lists_a_reprimand_that_costs_nothing(run):
     run("record", PAPERS[0], *AS)
     assert re.search(r"45/UBND-VP.*: chưa áp dụng", run("explain", "2024", "CUC"))
     assert "phê bình" not in run("explain", "2024", "SEN")
 
 
+@pytest.mark.resting
 def test_a_signed_copy_is_stored_with_its_act_and_not_without(run, stand, tmp_path):
     (copy := tmp_path / "qd.pdf").write_bytes(PDF)
     body = {"name": "Thanh tra", "kind": "INSPECTORATE", "from_day": "2024-01-01"}
@@ -353,6 +365,7 @@ def test_a_doubt_holds_a_file_back_until_it_is_answered(run, tmp_path):
     assert "thành 432,50" in run("record", file, *AS, "--choose", "anyway=co")
 
 
+@pytest.mark.resting
 def test_a_file_that_was_taken_back_is_recorded_anew_once(run, stand, tmp_path):
     file = changed(tmp_path, PAPERS[0], "16/09", "16/05")
     run("record", file, *AS)
@@ -361,6 +374,7 @@ def test_a_file_that_was_taken_back_is_recorded_anew_once(run, stand, tmp_path):
     assert ["từ trước" in run("record", file, *AS) for _ in range(2)] == [False, True]
 
 
+@pytest.mark.resting
 def test_a_corrected_file_is_not_recorded_again_and_takes_no_late_copy(run, stand, tmp_path):
     file = changed(tmp_path, PAPERS[0], "16/09", "16/05")
     run("record", file, *AS)
@@ -379,6 +393,7 @@ def test_a_corrected_file_is_not_recorded_again_and_takes_no_late_copy(run, stan
 
 
 @pytest.mark.parametrize("line", ["I.2", "I.2. Trật tự đô thị"])
+@pytest.mark.resting
 def test_changed_lines_are_read_under_their_everyday_headings(run, tmp_path, line):
     head = PAPERS[1].read_text("utf-8").partition("Đơn vị,")[0].replace(",,,", ",,,,")
     rows = "Đơn vị,Tiêu chí,Tự chấm,Cụm chấm,Lý do\nUBND phường Mẫu Sen,I.2,440.5,430,Lấn vỉa hè\n"

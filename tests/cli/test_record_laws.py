@@ -161,6 +161,7 @@ def test_a_row_that_a_second_version_added_goes_with_the_third(postgres, founded
 
 
 @pytest.mark.parametrize("ends", [("\n", "\n"), ("\n", "\r\n")], ids=["same-file", "saved-anew"])
+@pytest.mark.resting
 def test_two_runs_at_once_record_a_file_once(postgres, founded, ends):
     with standing(postgres, founded) as stand:
         for paper in PAPERS:
@@ -179,6 +180,7 @@ def test_two_runs_at_once_record_a_file_once(postgres, founded, ends):
         assert (stand.journal.head()[0], outcome(stand.ledger)) == once
 
 
+@pytest.mark.resting
 def test_a_review_that_deducts_a_reprimand_which_an_earlier_cut_names_asks(postgres, founded):
     earlier = sample.with_cell(sample.REVIEW, 10, note="Theo văn bản số 45")._replace(
         head=[

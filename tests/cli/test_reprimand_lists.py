@@ -105,6 +105,7 @@ def test_a_letter_has_one_kind_for_one_unit(stand):
         send(stand, row(), row(kind=REMINDER))
 
 
+@pytest.mark.resting
 def test_a_letter_is_mended_from_any_kinds_to_any_others(stand):
     states = [
         {"CUC": BLAME, "MAI": BLAME}, {"CUC": BLAME, "MAI": REMINDER},
@@ -132,6 +133,7 @@ def test_a_part_of_a_letter_adds_its_unit_with_its_own_kind(stand):
 
 
 @pytest.mark.parametrize("kind", [BLAME, REMINDER])
+@pytest.mark.resting
 def test_a_unit_that_was_charged_keeps_its_charge_when_the_letter_is_split(stand, kind):
     send(stand, *letter(MAI=BLAME, CUC=BLAME))
     WholeFile(REVIEW.name, REVIEW.content(), {"anyway": "co"}).record(stand.ledger, CLERK)
@@ -154,6 +156,7 @@ def test_a_unit_that_was_charged_keeps_its_charge_when_the_letter_is_split(stand
         ("21/6", "21/5", {"year": "2024"}),
     ],
 )
+@pytest.mark.rotates
 def test_a_day_is_compared_as_it_is_recorded(stand, wrong, right, answers):
     def days():
         return [(b.month, p.document.date) for b in batches(stand) for p in b.documents.values()]
@@ -209,6 +212,7 @@ OLD = row(), row("81/UBND-VP", "16/09/2024", MAI, REMINDER)
 NEW = row("95/UBND-VP", "10/10/2024", SEN, REMINDER)
 
 
+@pytest.mark.resting
 def test_a_grown_list_brings_back_neither_a_corrected_row_nor_a_void_one(stand, thidua):
     send(stand, *OLD)
     send(stand, row("54/UBND-VP"), OLD[1], **MENDED)
@@ -219,6 +223,7 @@ def test_a_grown_list_brings_back_neither_a_corrected_row_nor_a_void_one(stand, 
 
 
 @pytest.mark.parametrize(("answer", "left"), [("keep", ["95"]), ("again", ["81", "95"])])
+@pytest.mark.resting
 def test_a_grown_list_of_which_nothing_stands_is_asked_about(stand, thidua, answer, left):
     send(stand, OLD[1])
     void(thidua, stand, *batches(stand))
@@ -227,6 +232,7 @@ def test_a_grown_list_of_which_nothing_stands_is_asked_about(stand, thidua, answ
     assert numbers(stand) == left
 
 
+@pytest.mark.resting
 def test_a_row_that_was_corrected_beyond_likeness_does_not_come_back(stand):
     send(stand, row())
     send(stand, row("54/UBND-VP"), **MENDED)
@@ -252,6 +258,7 @@ def test_a_row_that_was_corrected_beyond_likeness_does_not_come_back(stand):
     ],
     ids=str,
 )
+@pytest.mark.rotates
 def test_a_row_whose_words_contradict_its_kind_is_asked_about(stand, cells):
     rows = row(), row(**{"number": "41/UBND-VP", "unit": MAI} | cells)
     question = asked(stand, *rows)
@@ -311,7 +318,8 @@ def calls_of(stand, file):
     return counts["calls"]
 
 
-@pytest.mark.parametrize("rows", [400, pytest.param(MAX_LIST_ENTRIES, marks=pytest.mark.resting)])
+@pytest.mark.parametrize("rows", [400, MAX_LIST_ENTRIES])
+@pytest.mark.resting
 def test_ten_times_the_rows_take_at_most_twelve_times_the_calls(postgres, founded, rows):
     def calls(count):
         with standing(postgres, founded) as stand:

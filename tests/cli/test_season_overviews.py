@@ -11,6 +11,7 @@ from tests.cli.test_load import loaded, office
 __all__ = ["loaded", "office"]
 
 
+@pytest.mark.resting
 def test_changes_are_listed_under_who_made_them(loaded):
     by_river, by_hill, by_council, foot = loaded.run("--lang", "en", "changes", "2024").split(
         "\n\n"
@@ -22,6 +23,7 @@ def test_changes_are_listed_under_who_made_them(loaded):
     assert by_council.splitlines()[0].endswith("cuts: 0 (0.00), raises: 1 (+5.00)")
 
 
+@pytest.mark.resting
 def test_changes_of_one_cluster_are_given_as_json(loaded):
     events = json.loads(loaded.run("changes", "2024", "--cluster", "HILL", "--json"))["events"]
     assert sorted(event["units"] for event in events) == [["ELDER"], ["GORSE"]]
@@ -42,6 +44,7 @@ def test_a_group_is_explained_by_its_criteria_also_if_its_figure_was_stated(offi
     assert ("Recounted" in said) == bool(stated)
 
 
+@pytest.mark.resting
 def test_standings_without_a_cluster_are_those_of_each(loaded):
     each = (loaded.run("standings", "2024", cluster) + "\n" for cluster in ("HILL", "RIVER"))
     assert loaded.run("standings", "2024") == "".join(each)

@@ -78,6 +78,7 @@ def reviewed(stand):
     return [card.total_and_missing(Layer.COUNCIL)[0] for card in cards]
 
 
+@pytest.mark.resting
 def test_a_corrected_self_score_leaves_the_points_of_the_clusters_table(stand, record):
     for paper in REPRIMANDS, REVIEW:
         WholeFile(paper.name, paper.content(), paper.answers).record(stand.ledger, CLERK)
@@ -93,6 +94,7 @@ def test_a_corrected_self_score_leaves_the_points_of_the_clusters_table(stand, r
 
 
 @pytest.mark.parametrize(("answer", "points"), [("khong", 930), ("co", 932)])
+@pytest.mark.resting
 def test_the_command_asks_whether_another_document_states_the_points(stand, record, answer, points):
     head = stand.ledger.state(Cluster, "C1").holder("HEAD", date(2024, 12, 9), "2024")
     for act in ("scorecard.open-review", "scorecard.complete-review"):
@@ -111,6 +113,7 @@ def test_a_new_submission_stands_beside_the_first(stand, record):
     assert (status, sent(stand)) == (0, [[930, 932], [860, 862]]), said
 
 
+@pytest.mark.resting
 def test_after_the_review_it_can_only_be_a_typo(stand, record):
     for paper in REPRIMANDS, REVIEW:
         WholeFile(paper.name, paper.content(), paper.answers).record(stand.ledger, CLERK)
@@ -123,6 +126,7 @@ def test_after_the_review_it_can_only_be_a_typo(stand, record):
     assert (status, totals["DAO"], totals["CUC"]) == (0, 932, 857), said
 
 
+@pytest.mark.resting
 def test_the_page_asks_and_leads_through_each_correction(stand):
     clerk = dropped(signed_in(stand), "tu-cham.csv", table(2))
     assert "Khác với lần đã ghi" in clerk.page.main.text
@@ -137,6 +141,7 @@ def test_the_page_asks_and_leads_through_each_correction(stand):
     assert sent(stand) == [[932], [862]]
 
 
+@pytest.mark.resting
 def test_the_page_records_a_new_submission_with_its_reason(stand):
     clerk = dropped(signed_in(stand), "tu-cham.csv", table(2))
     assert "Lý do thay đổi" in clerk.press("Đọc lại", {"paper": "new"})

@@ -167,6 +167,7 @@ def untraced(event, text, answers, receipt, names):
         for n, file in enumerate(FILES[act])
     ],
 )
+@pytest.mark.rotates
 def test_every_recorded_value_is_traced(district, text, answers, way):
     file = district.file(text)
     if way == "page":
@@ -183,6 +184,7 @@ def test_every_recorded_value_is_traced(district, text, answers, way):
     assert not lacking, "\n".join(map(str, lacking))
 
 
+@pytest.mark.resting
 def test_minutes_show_what_is_taken_for_unlisted_lines_and_nominations(district):
     head = paper("adjustments").partition("UBND phường Mẫu Đào,I.1")[0]
     said = district.record(district.file(f"{head}UBND phường Mẫu Sen,I.2,430,Lấn vỉa hè\n"))

@@ -64,6 +64,7 @@ def test_the_help_of_an_act_is_english_and_its_example_is_well_formed(name):
         parse_strictly(action.body, typed.body)
 
 
+@pytest.mark.resting
 def test_the_examples_on_the_sample_run_and_answer_in_english(run):
     printed = "".join(run(example_of(ACTIONS[name])) for name in SAMPLE_EXAMPLES)
     assert vietnamese_lines(printed) == []

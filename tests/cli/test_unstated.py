@@ -115,6 +115,7 @@ def test_attendance_in_other_words_is_asked(says):
     assert (roll.absent, roll.is_unclear) == (set(), True)
 
 
+@pytest.mark.resting
 def test_a_count_without_names_is_asked_and_too_few_agree_nothing(record, stand):
     minutes = MINUTES.format("Có mặt 2/4 đơn vị. Chủ trì: UBND phường Mẫu Mai.")
     assert "chon-san-hop-CUC" in record(minutes, status=1)
@@ -125,6 +126,7 @@ def test_a_count_without_names_is_asked_and_too_few_agree_nothing(record, stand)
 
 
 @pytest.mark.parametrize("answers", [[], ["chon-san-hop-CUC=khong"]])
+@pytest.mark.resting
 def test_a_unit_that_has_left_is_not_counted_at_a_later_meeting(
     run, record, stand, browser, tmp_path, answers
 ):
@@ -166,6 +168,7 @@ def test_only_an_answer_states_what_minutes_do_not(record, stand, answers, assum
     assert [r.facts.assumed for r in valid(stand, MeetingHeld)] == [assumed]
 
 
+@pytest.mark.resting
 def test_a_page_that_is_left_as_it_is_locks_the_cards_and_states_no_attendance(browser, stand):
     clerk = dropped(browser, MINUTES.format("Cụm thống nhất:"))
     clerk.press("Đưa vào phiếu")
@@ -182,6 +185,7 @@ def test_a_page_that_is_left_as_it_is_locks_the_cards_and_states_no_attendance(b
 
 
 @pytest.mark.parametrize("says", ["Cụm thống nhất:", "Có mặt 4/4 đơn vị."])
+@pytest.mark.resting
 def test_a_hearing_file_seals_the_mark_of_its_session(run, record, stand, tmp_path, says):
     dissent = "Lấn vỉa hè. Phường Mẫu Sen không nhất trí"
     minutes = MINUTES.format(says).replace("Lấn vỉa hè", dissent)
@@ -221,6 +225,7 @@ def test_a_list_goes_by_its_own_day_and_month(record, stand, above, title, month
     assert batch_duties(stand)[month] == state
 
 
+@pytest.mark.resting
 def test_a_page_files_a_list_by_its_own_day_and_month(browser, stand):
     clerk = dropped(browser, LIST.format("Mẫu, ngày 24 tháng 6 năm 2024", JUNE, ""))
     clerk.press("Đưa vào phiếu")
@@ -240,6 +245,7 @@ def test_a_page_files_a_list_by_its_own_day_and_month(browser, stand):
     ],
     ids=["list", "ratings"],
 )
+@pytest.mark.resting
 def test_preview_and_receipt_name_what_is_assumed(browser, run, tmp_path, text, unstated):
     (file := tmp_path / "xem.csv").write_text(text, "utf-8")
     unstated = f"Văn bản không ghi {unstated}"
@@ -276,6 +282,7 @@ def corrected(browser, position, typed):
     return clerk
 
 
+@pytest.mark.resting
 def test_a_correction_that_removes_a_late_day_keeps_the_lateness(record, browser, stand):
     record(LIST.format("Mẫu, ngày 28 tháng 6 năm 2024", JUNE, ""))
     for typed in ({"on": "", "sent_on": ""}, {"documents.0.kind": "NHAC_NHO"}):
@@ -288,6 +295,7 @@ def test_a_correction_that_removes_a_late_day_keeps_the_lateness(record, browser
 
 
 @pytest.mark.parametrize("kind", [MeetingHeld, PartyRatingRecorded])
+@pytest.mark.resting
 def test_a_correction_of_something_else_keeps_the_marks(record, browser, stand, kind):
     record(MINUTES.format("Cụm thống nhất:") if kind is MeetingHeld else RATINGS.format(""))
     (wrong,) = valid(stand, kind)

@@ -108,6 +108,7 @@ def season_files(folder, file="", old="", new=""):
     return folder
 
 
+@pytest.mark.resting
 def test_a_ledger_is_founded_loaded_rebuilt_and_verified_in_english(run, tmp_path):
     folder = season_files(tmp_path / "season")
     (folder / "notes.md").write_text("Notes")
@@ -134,6 +135,7 @@ def test_a_ledger_is_founded_loaded_rebuilt_and_verified_in_english(run, tmp_pat
         assert tells in printed
 
 
+@pytest.mark.resting
 def test_each_mistake_in_a_seasons_files_is_explained_in_english(run, thidua, tmp_path):  # noqa: F811
     run(*INIT)
     unexplained = []
@@ -158,6 +160,7 @@ def test_a_fault_in_a_workbook_names_its_sheet_and_cell(run, tmp_path):
     assert place in run("season", "load", folder, *AS, status=1)
 
 
+@pytest.mark.resting
 def test_serving_speaks_english_and_so_does_a_port_in_use(run):
     run(*INIT)
     settings = {"THIDUA_LANG": "en", "THIDUA_WORKERS": "1", "PORT": "0"}

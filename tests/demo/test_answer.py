@@ -152,6 +152,7 @@ def test_a_report_begins_with_the_answer_and_lists_only_what_changed_the_total(l
     assert WHY in report_paper(ledger, file, "TTQ").parts[1].text
 
 
+@pytest.mark.resting
 def test_the_place_of_a_barred_nominee_is_offered_under_the_annual_guidance(postgres, template):
     with whole_demo(postgres, template) as ledger:
         assert empty_places(ledger.reckoning(), "2024", "KHOI-05", regulation()) == {}

@@ -86,6 +86,7 @@ def said(failed: dict[str, str]) -> str:
     return "\n".join(f"{link}\n    {why}" for link, why in failed.items())
 
 
+@pytest.mark.resting
 def test_nothing_that_the_demo_offers_is_refused(postgres, template):
     with whole_demo(postgres, template) as ledger:
         failed = turned_down(demo_application(ledger), seen := set())
@@ -146,6 +147,7 @@ STOPS = {
 
 
 @pytest.mark.parametrize("stop", STOPS)
+@pytest.mark.rotates
 def test_nothing_that_the_example_offers_is_refused(example, stop):
     *papers, figures = STOPS[stop]
     failed = turned_down(example(*papers), seen := set())

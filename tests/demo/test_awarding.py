@@ -45,6 +45,7 @@ def awards(ledger, *units):
     return [Award.folded(s, h) for s, h in ledger.journal.histories(streams).items()]
 
 
+@pytest.mark.resting
 def test_the_board_leads_through_files_standards_and_publication_of_a_cluster(open_page, ledger):
     page = open_page(person="p-noi-vu")
     page.click("main >> text=Việc cần làm")
@@ -65,6 +66,7 @@ def test_the_board_leads_through_files_standards_and_publication_of_a_cluster(op
     assert all(steps.standards[0] and steps.published for steps in found)
 
 
+@pytest.mark.resting
 def test_the_council_sees_what_would_be_proposed_before_anybody_signs(open_page, ledger):
     page = open_page(person="p-hoi-dong")
     page.click(BOARD)
@@ -81,6 +83,7 @@ def test_the_council_sees_what_would_be_proposed_before_anybody_signs(open_page,
     assert ledger.journal.head() == before
 
 
+@pytest.mark.resting
 def test_one_paper_proposes_and_one_decides_and_twice_is_once(open_page, ledger):
     page = open_page(person="p-noi-vu")
     page.goto(PROPOSALS)
@@ -121,7 +124,7 @@ def test_what_is_wrong_is_told_with_the_unit_and_nothing_is_lost(open_page):
 
 @pytest.mark.parametrize("width", [320, 1280])
 @pytest.mark.parametrize(("who", "path"), [("p-noi-vu", FILES), ("p-noi-vu", PROPOSALS)])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_the_sheets_can_be_used_by_everybody(open_page, who, path, width):
     page = open_page(person=who, width=width, scripts=True)
     page.goto(path)
@@ -129,6 +132,7 @@ def test_the_sheets_can_be_used_by_everybody(open_page, who, path, width):
     assert violations(page) == []
 
 
+@pytest.mark.resting
 def test_a_sheet_is_filled_in_and_checked_by_keyboard_alone(open_page):
     page = open_page(person="p-noi-vu")
     page.goto(PROPOSALS)

@@ -96,6 +96,7 @@ def test_the_running_season_has_strong_signals_to_find(ledger):
     }  # fmt: skip
 
 
+@pytest.mark.resting
 def test_the_report_tells_each_matter_without_codes_and_has_only_the_chosen_notes(ledger, case):
     notes = {n.text: n.id for m in case_file(ledger, case, ME).matters for n in m.notes}
     mine = client(ledger)

@@ -188,7 +188,7 @@ def at_the_session(open_page):  # noqa: F811
 
 @pytest.mark.browser
 @pytest.mark.parametrize("path", [LIST, SHEET])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_the_council_s_pages_fit_a_telephone_and_axe_finds_nothing(at_the_session, path):
     page = at_the_session(width=320, scripts=True)
     for width in (320, 1100):
@@ -209,6 +209,7 @@ def test_nothing_that_is_spoken_about_is_smaller_than_twenty_pixels(at_the_sessi
 
 
 @pytest.mark.browser
+@pytest.mark.resting
 def test_a_decision_without_reason_and_paper_comes_back_with_its_figure(at_the_session):
     page = at_the_session()
     page.goto(SHEET)
@@ -236,6 +237,7 @@ def test_the_sheet_prints_without_its_forms(at_the_session):
 
 
 @pytest.mark.browser
+@pytest.mark.resting
 def test_a_member_of_the_council_goes_from_the_list_to_the_ballot_and_the_decision(
     at_the_session, ledger
 ):

@@ -52,6 +52,7 @@ def test_the_head_moves_points_adds_a_criterion_and_issues_the_table(open_page, 
     assert same == [c for c in earlier.criteria if c.code != "I.3"]  # formulas included
 
 
+@pytest.mark.resting
 def test_how_points_are_computed_is_opened_for_one_criterion(open_page):
     page = open_page(person="p-pc")
     page.goto(SHEET)

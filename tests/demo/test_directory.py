@@ -3,6 +3,8 @@
 from datetime import date
 from decimal import Decimal
 
+import pytest
+
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.demo import persons, seed_state, write
 from ledger.demo.invented_scores import invent_self_scores
@@ -63,6 +65,7 @@ def test_persons_are_opaque_and_each_says_what_it_may_act_as():
     assert {"PA:MEMBER", "PC:HEAD", "PB:DEPUTY"} <= {a for p in everybody for a in p.acting_as}
 
 
+@pytest.mark.resting
 def test_it_loads_as_any_offices_files_do(stand, tmp_path):
     assert seed_state(stand.ledger) == "EMPTY"
     owner = open_ledger(stand.owner, pool=2)

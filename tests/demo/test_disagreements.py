@@ -107,6 +107,7 @@ def test_the_flag_hangs_on_one_claim_while_another_is_pending(ledger, put, open_
     assert page.evaluate("document.documentElement.scrollWidth") <= 360
 
 
+@pytest.mark.resting
 def test_a_second_round_shows_the_first_decision_and_what_reopened_it(ledger, put, open_page):
     put("dispute.decide", COUNCIL, "YK-02", **DECISION)
     first = hearing_file(ledger, RUNNING_SEASON, "YK-02")
@@ -136,6 +137,7 @@ def test_a_second_round_shows_the_first_decision_and_what_reopened_it(ledger, pu
     assert (files[0].sha256, files[0].file.all_rounds) == (first.sha256, None)
 
 
+@pytest.mark.resting
 def test_the_agreed_figure_is_on_the_card_with_the_settlement(ledger, open_page):
     page = open_page(person="p-pc", width=360)
     page.goto(sheet("YK-03"))
@@ -148,6 +150,7 @@ def test_the_agreed_figure_is_on_the_card_with_the_settlement(ledger, open_page)
     assert [str(line.review) for line in lines if line.criterion == "I.6"] == ["63.25"]
 
 
+@pytest.mark.resting
 def test_a_disputed_rating_becomes_the_task_of_the_body_that_recorded_it(ledger, put, open_page):
     page = open_page(person="p-pa")
     page.goto("/seasons/2024/units/PA/eligibility")
@@ -173,6 +176,7 @@ def test_a_disputed_rating_becomes_the_task_of_the_body_that_recorded_it(ledger,
     assert "xem xét lại" not in shown(rater, "/")
 
 
+@pytest.mark.resting
 def test_a_unit_hears_of_a_claim_against_it_and_answers(put, open_page):
     disagree(put, "PA", unit="PD", criterion="I.3", claimed="60")
     page = open_page(person="p-pd")
@@ -185,6 +189,7 @@ def test_a_unit_hears_of_a_claim_against_it_and_answers(put, open_page):
     assert "trình bày quan điểm, nếu có" not in shown(page, "/")
 
 
+@pytest.mark.resting
 def test_a_unit_withdraws_and_the_council_sends_back(ledger, open_page):
     unit = open_page(person="p-pb", width=360)
     unit.goto(sheet("YK-01"))
@@ -211,6 +216,7 @@ def test_a_unit_withdraws_and_the_council_sends_back(ledger, open_page):
 
 
 @pytest.mark.parametrize(("opinion", "hangs"), [("FOR", True), ("ASIDE", False)])
+@pytest.mark.resting
 def test_a_member_whose_unit_is_a_party_is_pointed_out(ledger, open_page, opinion, hangs):
     clerk = open_page(person="p-noi-vu")
     clerk.goto(f"/seasons/{RUNNING_SEASON}/disputes")
@@ -233,6 +239,7 @@ def test_a_member_whose_unit_is_a_party_is_pointed_out(ledger, open_page, opinio
     assert [one.units for one in found] == [("PA",)] * hangs
 
 
+@pytest.mark.resting
 def test_a_complaint_waits_on_a_list_with_its_time_limit(ledger, put, open_page):
     [decision] = (r for r in ledger.journal.history("award/2024/PA") if "decided" in r.topic)
     given = {"unit": "PA", "against": decision.position, "known_on": decision.on}
@@ -247,6 +254,7 @@ def test_a_complaint_waits_on_a_list_with_its_time_limit(ledger, put, open_page)
     assert "khen thưởng: giải quyết" in shown(page, "/")
 
 
+@pytest.mark.resting
 def test_a_unit_disagrees_from_the_page_of_a_reprimand(ledger, open_page):
     batches = ledger.journal.below("reprimand/2024/").values()
     position = next(r.position for past in batches for r in past if "PA" in r.facts.concerns())

@@ -18,7 +18,7 @@ LONGEST = 40
 
 
 @pytest.mark.parametrize("part", range(6))
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_no_list_of_choices_is_long_without_headings(postgres, template, part):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))
@@ -41,6 +41,7 @@ def test_no_list_of_choices_is_long_without_headings(postgres, template, part):
     assert not too_long
 
 
+@pytest.mark.resting
 def test_a_form_offers_only_what_it_can_go_on_with_and_leads_to_corrections(postgres, template):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))
@@ -96,7 +97,7 @@ def lists_in(main):
 
 
 @pytest.mark.parametrize("part", range(6))
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_a_correction_in_a_season_that_is_sent_back_as_it_opened_changes_nothing(
     postgres, template, part
 ):

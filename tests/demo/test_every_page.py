@@ -184,10 +184,10 @@ def _markup(node: Node, path: str = "") -> Iterator[str]:
 
 
 @pytest.mark.browser
-@pytest.mark.rotates
-@pytest.mark.parametrize("part", range(PARTS))
+@pytest.mark.rotates(parts=3 * PARTS)
+@pytest.mark.parametrize("part", range(3 * PARTS))
 def test_every_page_is_short_and_axe_finds_nothing(pages, browser, address, part):
-    _expect_short_and_accessible(pages[part::PARTS], browser, address)
+    _expect_short_and_accessible(pages[part :: 3 * PARTS], browser, address)
 
 
 @pytest.mark.browser

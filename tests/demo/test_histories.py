@@ -62,6 +62,7 @@ def strong(ledger):
     return {s.key for s in public.signals(ledger, "2024").signals if s.strength == "STRONG"}
 
 
+@pytest.mark.resting
 def test_a_grant_that_is_moved_stays_in_the_history_of_the_unit_that_had_it(ledger, read):
     declared, right = act = correct(ledger, GRANT, unit="PM05")
     forgets_nothing(ledger, act)
@@ -83,6 +84,7 @@ def test_a_grant_that_is_moved_stays_in_the_history_of_the_unit_that_had_it(ledg
     assert "bỏ lần sửa việc «quyết định khen thưởng»" in read("/", "p-pe")
 
 
+@pytest.mark.resting
 def test_what_is_moved_to_another_cluster_is_an_override_in_both(ledger):
     before = strong(ledger)
     correct(ledger, PROSECUTION, unit="CS02")
@@ -94,6 +96,7 @@ def test_what_is_moved_to_another_cluster_is_an_override_in_both(ledger):
     assert strong(ledger) - before == {f"OVERRIDE~{o.position}" for o in (ballot, prosecution)}
 
 
+@pytest.mark.resting
 def test_a_notice_keeps_the_total_that_it_had(ledger, read):
     card = f"scorecard/{NOW}/PD"
     void(ledger, last(ledger, f"dispute/{NOW}/YK-03", "raised"), ("p-pd", "PD", "MEMBER"))
@@ -140,6 +143,7 @@ def test_an_erased_objection_is_listed_and_its_approval_is_the_typists_word(ledg
     assert "xóa nội dung việc «phản đối việc đã ghi»" in read("/", "p-hoi-dong")
 
 
+@pytest.mark.resting
 def test_a_correction_that_is_undone_is_one_signal_and_leaves_the_findings(ledger):
     def still_open():
         found = public.findings_of_unit(ledger, "2024", "PM02").findings
@@ -151,6 +155,7 @@ def test_a_correction_that_is_undone_is_one_signal_and_leaves_the_findings(ledge
     assert (strong(ledger) - signals, still_open()) == ({f"OVERRIDE~{right.position}"}, findings)
 
 
+@pytest.mark.resting
 def test_the_documented_projection_counts_what_stands(ledger, postgres, monkeypatch):
     page = (Path(__file__).parents[2] / "docs/python.md").read_text("utf-8")
     example = re.findall(r"```python\n(.*?)```", page, re.DOTALL)[2]

@@ -18,6 +18,7 @@ PAGES = (
 )
 
 
+@pytest.mark.resting
 def test_the_pages_of_the_running_season_say_so(postgres, template):
     with whole_demo(postgres, template) as ledger:
         client = TestClient(demo_application(ledger))

@@ -69,7 +69,7 @@ def test_a_unit_sends_its_own_table_by_the_keyboard_and_corrects_one_cell_at_the
 
 
 @pytest.mark.parametrize("width", [320, 1280])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_the_pages_of_a_file_can_be_used_by_everybody(open_page, card, width):
     page = open_page(person="p-pg", width=width, scripts=True)
     page.goto("/desk/PG:MEMBER/loads/scorecard.submit?season=2024&unit=PG")

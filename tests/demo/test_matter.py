@@ -81,6 +81,7 @@ def test_a_figure_names_the_other_units_that_it_moves(ledger):
 
 
 @pytest.mark.browser
+@pytest.mark.resting
 def test_the_stake_fits_the_projector_and_a_matter_takes_four_clicks_besides_the_votes(
     open_page, ledger
 ):

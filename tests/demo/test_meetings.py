@@ -32,6 +32,7 @@ def test_the_sheets_fit_a_telephone_and_paper_and_axe_finds_nothing(open_page, p
     assert not page.is_visible(".bar")
 
 
+@pytest.mark.resting
 def test_a_head_records_the_preparatory_meeting_by_keyboard_alone(open_page, ledger):
     page = open_page(person="p-pc")
     page.goto(PREPARATORY)
@@ -61,6 +62,7 @@ def test_a_head_records_the_preparatory_meeting_by_keyboard_alone(open_page, led
     assert "Báo cáo Hội đồng về ý kiến khác nhau" in page.inner_text("h1")
 
 
+@pytest.mark.resting
 def test_a_unit_goes_from_its_own_card_to_a_disagreement(open_page, ledger):
     page = open_page(person="p-pa", scripts=True, width=320)
     to_board(page, "Đơn vị thành viên")

@@ -51,6 +51,7 @@ def test_a_role_to_which_nothing_is_due_is_led_to_what_it_does_most(open_page):
     assert page.locator(".known-row select").count()
 
 
+@pytest.mark.resting
 def test_a_paper_on_ratings_has_a_row_for_each_party_organisation_without_one(open_page, ledger):
     page = open_page(person="p-ban-to-chuc")
     page.click("main >> text=Việc cần làm")
@@ -72,6 +73,7 @@ def test_a_paper_on_ratings_has_a_row_for_each_party_organisation_without_one(op
 
 
 @pytest.mark.parametrize("width", [320, 1280])
+@pytest.mark.resting
 def test_the_standing_body_finds_the_criteria_given_to_it_filled_in(open_page, ledger, width):
     page = open_page(person="p-noi-vu", width=width, scripts=True)
     page.goto("/desk/PNV:STANDING_BODY/acts/cluster.score?season=2024&cluster=CUM-06")
@@ -82,6 +84,7 @@ def test_the_standing_body_finds_the_criteria_given_to_it_filled_in(open_page, l
     assert violations(page) == []
 
 
+@pytest.mark.resting
 def test_the_standing_body_scores_a_cluster_in_one_act_from_what_waits_for_it(open_page, ledger):
     page = open_page(person="p-noi-vu")
     page.click("main >> text=Việc cần làm")
@@ -98,6 +101,7 @@ def test_the_standing_body_scores_a_cluster_in_one_act_from_what_waits_for_it(op
     assert "Chấm tiêu chí được giao (30 mục)" not in page.text_content("main")
 
 
+@pytest.mark.resting
 def test_an_inspection_is_opened_and_ended_without_typing_who_inspects_or_any_code(open_page):
     page = open_page(person="p-thanh-tra")
     page.goto("/desk/TTQ:INSPECTORATE/acts/conduct.open-inspection?season=2024&unit=PD")
@@ -133,6 +137,7 @@ def test_the_annual_guidance_has_a_row_for_each_cluster_and_award_with_the_prese
 BOARD = "/desk/PNV:STANDING_BODY/seasons/2024/work"
 
 
+@pytest.mark.resting
 def test_one_letter_for_a_cluster_names_only_who_is_late_and_is_recorded_once(open_page, ledger):
     page = open_page(person="p-noi-vu")
     page.goto(BOARD)
@@ -162,6 +167,7 @@ def test_one_letter_for_a_cluster_names_only_who_is_late_and_is_recorded_once(op
     assert "đã được nhắc ngày 12/12/2024" in page.inner_text("main")
 
 
+@pytest.mark.resting
 def test_the_inspectorate_sees_who_is_not_considered_and_ends_an_inspection(open_page):
     page = open_page(person="p-thanh-tra")
     to_board(page, "Thanh tra")
@@ -175,6 +181,7 @@ def test_the_inspectorate_sees_who_is_not_considered_and_ends_an_inspection(open
     assert page.locator("main .warn").count() == 0
 
 
+@pytest.mark.resting
 def test_the_administrator_sees_what_a_role_opens_before_giving_it(open_page, ledger):
     page = open_page(person="p-quan-tri")
     to_board(page, "Quản trị")

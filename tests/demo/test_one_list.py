@@ -60,6 +60,7 @@ def test_the_list_begins_with_its_answer_and_shows_at_most_500_words(ledger, ins
 
 
 @in_each_season
+@pytest.mark.resting
 def test_the_pages_of_the_season_and_of_a_unit_have_the_matters_of_the_list(
     ledger, inspector, season
 ):
@@ -76,6 +77,7 @@ def test_the_pages_of_the_season_and_of_a_unit_have_the_matters_of_the_list(
 
 
 @in_each_season
+@pytest.mark.resting
 def test_a_matter_names_its_unit_once_gives_its_day_and_links_every_unit(ledger, inspector, season):
     names = names_in_season(ledger, season, None, None)
     rows = rows_of(inspector, f"/seasons/{season}/matters")
@@ -88,6 +90,7 @@ def test_a_matter_names_its_unit_once_gives_its_day_and_links_every_unit(ledger,
         assert all(f"/units/{unit}/" in links for unit in matter.units)
 
 
+@pytest.mark.resting
 def test_one_pin_is_one_item_and_a_case_has_the_order_of_the_list(ledger, inspector):
     listed = season_matters(ledger, "2024").listed()[:3]
     assert signals_of(listed[0])[1:]

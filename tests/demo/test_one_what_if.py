@@ -60,6 +60,7 @@ def test_each_claim_of_a_signal_is_the_answer_of_what_if_to_its_scenario(ledger,
 
 
 @pytest.mark.parametrize("season", SEASONS)
+@pytest.mark.resting
 def test_effect_and_what_if_agree_on_any_event_of_a_scorecard(ledger, season):
     read, rng = ledger.reckoning(), Random(season)  # noqa: S311 — no secret
     for cluster in rosters(read, season):
@@ -96,6 +97,7 @@ def test_a_reprimand_can_be_supposed_to_cost_more(ledger):
         what_if(ledger, Scenario(season="2024", decisions=[more | {"points": "900"}]))
 
 
+@pytest.mark.resting
 def test_the_start_page_the_command_and_the_page_begin_with_the_same_matters(ledger, inspector):
     listed = season_matters(ledger, "NAM-NAY").listed()
     start = [row.text for row in inspector.read("/").main.all("ol", class_="urgent")[0].all("li")]

@@ -49,6 +49,7 @@ def test_what_was_known_at_a_baseline_is_what_the_ledger_answered_then(ledger):
                 )
 
 
+@pytest.mark.resting
 def test_a_cut_that_is_declared_an_error_is_named_with_its_reason(ledger, inspector):
     card = ledger.journal.history("scorecard/NAM-NAY/PA")
     (cut,) = (r for r in card if isinstance(r.facts, CriterionAdjusted))
@@ -76,6 +77,7 @@ def rows_of(inspector, address):
     return {row.all("a")[0].text: row.text for row in rows}
 
 
+@pytest.mark.resting
 def test_the_head_who_cut_a_point_is_named_and_not_who_completed_the_review(inspector):
     rows = rows_of(inspector, "2024/outcomes")
     for school, cut in (("11", 803), ("07", 787)):
@@ -89,17 +91,20 @@ def test_each_baseline_has_its_own_units(inspector, since, count):
     assert len(rows_of(inspector, f"2024/outcomes?since={since}")) == count
 
 
+@pytest.mark.resting
 def test_units_that_only_got_what_they_stood_to_get_have_no_row(ledger, inspector):
     units = outcome_changes(ledger, "2024").units
     assert any(unit.routine and unit.now.granted for unit in units)
     assert {*rows_of(inspector, "2024/outcomes")} == {u.name for u in units if not u.routine}
 
 
+@pytest.mark.resting
 def test_the_named_acts_decide_in_every_cluster(ledger):
     for cluster in {unit.cluster for unit in outcome_changes(ledger, "2024").units}:
         named_acts_decide("2024", cluster, SimpleNamespace(ledger=ledger))
 
 
+@pytest.mark.resting
 def test_each_claim_of_a_unit_s_result_is_its_what_if_in_every_cluster(ledger):
     for cluster in {unit.cluster for unit in outcome_changes(ledger, "2024").units}:
         deciding_steps_decided("2024", cluster, SimpleNamespace(ledger=ledger))

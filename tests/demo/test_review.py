@@ -35,6 +35,7 @@ def test_the_sheet_says_what_has_to_be_looked_at_first(open_page):
     assert "Áp dụng văn bản phê bình" in page.inner_text("h1")
 
 
+@pytest.mark.resting
 def test_head_and_deputy_change_points_together_and_record_them_as_one_act(open_page, ledger):
     head, deputy = open_page(person="p-pc"), open_page(person="p-pb")
     head.goto(f"{SHEET}?criterion=I.3")
@@ -74,6 +75,7 @@ def test_head_and_deputy_change_points_together_and_record_them_as_one_act(open_
     assert "0 điều chỉnh chờ ghi" in deputy.inner_text(".bar")
 
 
+@pytest.mark.resting
 def test_the_start_page_tells_a_unit_of_changed_points_and_the_deputy_what_to_confirm(open_page):
     unit = open_page(person="p-pa")
     follow(unit, "main >> text=Xem điểm khác điểm tự chấm")

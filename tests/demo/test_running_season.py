@@ -162,7 +162,7 @@ def test_what_was_known_on_a_day_and_what_was_recorded_late_have_true_answers(wh
     assert seeding._has_only_the_story(whole)  # so it goes on at its times, wherever it stopped
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_every_role_finds_work_and_none_is_overdue(whole):
     offices = [p.actor() for p in OFFICE_PERSONS if p not in {INSPECTOR, FEED}]
     for by in (*offices, as_leader("PC"), as_leader("PB"), as_member("PD"), as_member("PG")):

@@ -96,8 +96,8 @@ class CrawlAtTime(Crawl):
         pass
 
 
-@pytest.mark.rotates
 @pytest.mark.parametrize("name", ["valid_on", "as_of"])
+@pytest.mark.resting
 def test_every_link_keeps_the_season_and_the_day_or_says_that_it_leaves(app, case, name):
     time = {name: "2024-12-29"}
     crawl, asked = CrawlAtTime(app, time), f"{name}=2024-12-29"

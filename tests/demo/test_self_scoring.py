@@ -55,6 +55,7 @@ def test_two_people_fill_in_one_draft_and_lose_nothing(open_page, ledger):
     assert points_of(clerk, "I.3").input_value() == "70"
 
 
+@pytest.mark.resting
 def test_the_start_page_leads_to_what_is_due_and_to_what_a_colleague_began(open_page):
     clerk = open_page(person="p-pf-2")
     follow(clerk, "main >> text=Gửi điểm tự chấm")
@@ -66,6 +67,7 @@ def test_the_start_page_leads_to_what_is_due_and_to_what_a_colleague_began(open_
     assert points_of(leader, "I.1").input_value() == "66"
 
 
+@pytest.mark.resting
 def test_what_a_colleague_types_appears_beside_what_one_types_oneself(open_page):
     from playwright.sync_api import expect  # noqa: PLC0415 — only where there is a browser
 
@@ -89,6 +91,7 @@ def test_what_a_colleague_types_appears_beside_what_one_types_oneself(open_page)
     assert points_of(leader, "I.7").input_value() == "49"
 
 
+@pytest.mark.resting
 def test_a_file_without_the_name_of_its_paper_is_named_among_the_faults(open_page):
     page = open_page(person="p-pf")
     page.goto(SHEET)
@@ -102,6 +105,7 @@ def test_a_file_without_the_name_of_its_paper_is_named_among_the_faults(open_pag
     row.locator("text=Bỏ dòng").click()
 
 
+@pytest.mark.resting
 def test_a_unit_is_told_all_faults_corrects_them_and_sends(open_page, ledger):
     page = open_page(person="p-pf")
     page.goto(SHEET)
@@ -141,6 +145,7 @@ def test_a_unit_is_told_all_faults_corrects_them_and_sends(open_page, ledger):
     assert again == first
 
 
+@pytest.mark.resting
 def test_a_clerk_presents_the_sheet_and_the_leader_sends_it_and_is_recorded(open_page, ledger):
     clerk = open_page(person="p-pf-2")
     clerk.goto(SHEET)

@@ -1,9 +1,12 @@
 """The signals of the demo's first season."""
 
+import pytest
+
 from ledger.public import signals
 from tests.demo.whole import whole_demo
 
 
+@pytest.mark.resting
 def test_the_point_that_a_school_lost_without_a_reason_stands_at_the_top(postgres, template):
     with whole_demo(postgres, template) as ledger:
         first = signals(ledger, "2024").signals[:4]

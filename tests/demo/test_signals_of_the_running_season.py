@@ -47,6 +47,7 @@ def by_key(ledger):
 
 
 @pytest.mark.parametrize("by", [HEAD, CLERK.actor()], ids=["head", "standing body"])
+@pytest.mark.resting
 def test_a_cut_that_is_declared_an_error_after_the_notice_is_strong(ledger, by):
     history = ledger.journal.history(Scorecard.stream_id(RUNNING_SEASON, A))
     (cut,) = (r.position for r in history if type(r.facts) is CriterionAdjusted)
@@ -64,6 +65,7 @@ def test_a_cut_that_is_declared_an_error_after_the_notice_is_strong(ledger, by):
     assert signal.says.endswith("từ 928,00 lên 936,00, đạt mốc 930.")
 
 
+@pytest.mark.resting
 def test_a_card_that_is_returned_and_sent_again_past_a_threshold_is_strong(ledger):
     card = ledger.state(Scorecard, RUNNING_SEASON, E)
     (sent,) = (r.facts for r in card.past if r.position == card.submitted_at)
@@ -79,6 +81,7 @@ def test_a_card_that_is_returned_and_sent_again_past_a_threshold_is_strong(ledge
     assert signal.says.endswith("từ 860,50 lên 885,50, đạt mốc 880.")
 
 
+@pytest.mark.resting
 def test_a_nomination_past_eligible_units_is_strong_and_one_of_the_first_is_none(ledger):
     head, meeting = as_leader(OFFICES.head), "TONG-KET-PB"
     units = [unit.code for unit in OFFICES.members]
@@ -103,6 +106,7 @@ def test_a_nomination_past_eligible_units_is_strong_and_one_of_the_first_is_none
     assert f"AWARD_AGAINST_RULES~{last}~CO-TP" in {signal.key for signal in raised}
 
 
+@pytest.mark.resting
 def test_a_typo_and_its_correction_count_as_their_net(ledger):
     before = by_key(ledger)
     lines = ledger.state(Scorecard, RUNNING_SEASON, D).figures(Layer.REVIEW)
@@ -114,6 +118,7 @@ def test_a_typo_and_its_correction_count_as_their_net(ledger):
     assert not any(s.strength == "STRONG" for key, s in after.items() if key not in before)
 
 
+@pytest.mark.resting
 def test_a_change_without_a_reason_quotes_the_totals_of_its_time(ledger):
     lines = ledger.state(Scorecard, RUNNING_SEASON, D).figures(Layer.REVIEW)
     total = ledger.state(Scorecard, RUNNING_SEASON, D).total_and_missing(Layer.REVIEW)[0]
@@ -124,6 +129,7 @@ def test_a_change_without_a_reason_quotes_the_totals_of_its_time(ledger):
     assert "930,00" not in signal.says
 
 
+@pytest.mark.resting
 def test_nothing_is_at_stake_that_a_party_rating_closes(ledger):
     (spared,) = (s for s in by_key(ledger).values() if s.signal == "UNEVEN")
     before, after = (f.value for f in spared.figures if f.part in {"BEFORE", "AFTER"})
@@ -131,6 +137,7 @@ def test_nothing_is_at_stake_that_a_party_rating_closes(ledger):
 
 
 @pytest.mark.parametrize(("price", "raised"), [(5, []), (15, [("STRONG", 15)])])
+@pytest.mark.resting
 def test_a_reprimand_after_the_notice_is_no_signal_at_its_usual_price(ledger, price, raised):
     month, named = f"{ledger.today():%Y-%m}", {"kind": "PHE_BINH", "units": [D]}
     papers = [

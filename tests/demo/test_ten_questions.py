@@ -209,6 +209,7 @@ def test_the_list_tells_all_that_the_checks_say_once_and_each_row_has_a_pin(
     assert len(pins) == len(matters)
 
 
+@pytest.mark.resting
 def test_a_missing_duty_is_pinned_and_reported_though_it_has_no_event(inspector):
     late = inspector.read("/seasons/2024/matters?part=late").main.all(class_="to-see")
     row = next(row for row in late if not row.all(class_="opens"))
@@ -220,6 +221,7 @@ def test_a_missing_duty_is_pinned_and_reported_though_it_has_no_event(inspector)
         assert inspector.client.get(f"{case.url.path}/{leaf}").status_code == 200
 
 
+@pytest.mark.resting
 def test_the_workbook_holds_every_signal_in_its_rank(inspector, ledger):
     found = signals(ledger, "2024").signals
     book = openpyxl.load_workbook(
@@ -258,6 +260,7 @@ def test_the_flag_after_a_failed_ballot_is_the_first_row_with_all_its_checks(ins
         assert words in row
 
 
+@pytest.mark.resting
 def test_the_results_of_each_season_and_cluster_pass_the_check_of_summaries(ledger):
     notes = set()
     for season in directory(ledger).seasons:

@@ -65,6 +65,7 @@ def test_the_first_page_has_three_doors_and_all_others_behind_one_link(open_page
     assert "Đang chờ Hội đồng quyết định" in page.inner_text("main")
 
 
+@pytest.mark.resting
 def test_the_first_page_leads_to_the_guide_and_in_english_to_the_api(open_page):
     page = open_page(signed_in=False)
     assert page.get_attribute("main [lang=en] a", "href") == "/docs"
@@ -72,6 +73,7 @@ def test_the_first_page_leads_to_the_guide_and_in_english_to_the_api(open_page):
     page.wait_for_selector("h1:text-is('Hướng dẫn sử dụng')")
 
 
+@pytest.mark.resting
 def test_the_first_button_leads_to_the_check_of_a_sample_summary(open_page):
     page = open_page(signed_in=False, scripts=True)
     page.locator("main button").first.click()
@@ -82,6 +84,7 @@ def test_the_first_button_leads_to_the_check_of_a_sample_summary(open_page):
     assert violations(page) == []
 
 
+@pytest.mark.resting
 def test_the_inspector_goes_from_a_signal_to_its_report(open_page):
     page = begin(open_page, "inspector")
     assert f"/seasons/{RUNNING_SEASON}/matters" in page.url
@@ -110,6 +113,7 @@ def test_the_inspector_goes_from_a_signal_to_its_report(open_page):
     assert page.locator(".door").count() == 3
 
 
+@pytest.mark.resting
 def test_the_council_votes_and_can_decide_as_it_voted(open_page, ledger):
     page = begin(open_page, "council")
     assert page.inner_text(".places [aria-current]") == "Phiên họp"
@@ -145,6 +149,7 @@ def test_a_unit_disagrees_and_its_start_page_says_what_became_of_it(open_page, l
     assert re.search(r"Tiêu chí IV.\d: đề nghị .*\s+Đang chờ", page.inner_text("main"))
 
 
+@pytest.mark.resting
 def test_a_tour_leads_back_to_its_way_and_can_be_left(open_page):
     page = begin(open_page, "inspector", scripts=True, width=320)
     assert violations(page) == []

@@ -191,6 +191,7 @@ def test_a_scan_is_attached_on_a_sheet_of_awards(office, at_desk):
     expect_attached(browser, recorded(browser, clerk, typed), UNKNOWN["a.pdf"])
 
 
+@pytest.mark.resting
 def test_every_form_that_is_offered_for_a_file_has_a_field_for_it(office, at_desk):
     office.agreed(A)
     clerk = opened(at_desk(STANDING.person), "a.pdf", UNKNOWN["a.pdf"])
@@ -217,6 +218,7 @@ def test_a_letter_is_attached_to_a_form_that_only_cites_it(office, at_desk, numb
     assert is_attached == (number == "031") != bool(waiting_files(browser.ledger, STANDING))
 
 
+@pytest.mark.resting
 def test_an_unfinished_review_rests_on_the_paper_that_it_is_entered_from(office, at_desk):
     office.reviewing(A)
     clerk = opened(
@@ -226,6 +228,7 @@ def test_an_unfinished_review_rests_on_the_paper_that_it_is_entered_from(office,
     assert (cut.facts.after, cut.facts.documents[0].number) == (301, "31")
 
 
+@pytest.mark.resting
 def test_ratings_are_read_from_the_headings_above_them(office, at_desk):
     text = (
         f"{DECISION}TT;Tên tổ chức cơ sở đảng;Ghi chú\nI;Hoàn thành xuất sắc nhiệm vụ\n"

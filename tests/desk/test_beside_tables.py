@@ -44,7 +44,7 @@ def attach(browser, seen, body, status=200):
 
 
 @pytest.mark.parametrize("another_file", [False, True])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_rulings_outlive_edits_of_a_shared_sheet_but_not_another_file(
     office, at_desk, another_file
 ):
@@ -78,6 +78,7 @@ def test_rulings_are_on_the_page_of_each_event_until_they_are_erased(office, at_
     assert not any("«2019»" in seen.open(page) for page in pages)
 
 
+@pytest.mark.resting
 def test_rulings_go_with_the_last_event_of_their_act_and_come_back_with_it(office, at_desk):
     browser = at_desk(STANDING.person)
     results(browser).press("Ghi vào sổ")
@@ -91,6 +92,7 @@ def test_rulings_go_with_the_last_event_of_their_act_and_come_back_with_it(offic
     assert len(noted(browser)) == 2
 
 
+@pytest.mark.resting
 def test_a_head_sends_the_signed_paper_with_the_table_and_takes_all_back(office, at_desk):
     head, signed = at_desk(HEAD.person), sign()
     book = workbook(("TT", "Nội dung", "Điểm tối đa"), (1, "Thu", 400), (2, "Chi", 600))
@@ -112,6 +114,7 @@ def test_a_head_sends_the_signed_paper_with_the_table_and_takes_all_back(office,
     assert not noted(head)
 
 
+@pytest.mark.resting
 def test_a_list_of_units_is_recorded_with_its_rulings_and_its_signed_paper(at_desk):
     browser, signed = at_desk(STANDING.person), sign()
     files = {"file": ("ds.xlsx", workbook(("Đơn vị", "Cụm, khối"), ("Trường Sen", "Khối Trường")))}
@@ -143,6 +146,7 @@ def test_a_ruling_quotes_no_person_in_a_column_of_units(at_desk):
     ]
 
 
+@pytest.mark.resting
 def test_the_files_of_a_season_are_recorded_with_their_rulings(clerk, directory):  # noqa: F811
     seen = Previewing(clerk, load_season(clerk, directory))
     assert "sửa thành" in seen.press("Đọc lại", {seen.named("-C2")[1]: "Tên đã sửa"})

@@ -39,6 +39,7 @@ def checked(clerk, position, changes):
     return resent(clerk, mend(clerk, position), changes)
 
 
+@pytest.mark.resting
 def test_a_form_that_is_sent_back_as_it_opened_changes_nothing(office, clerk):
     own = (r for r in office.stand.journal.since(0, limit=500) if r.by == STANDING)
     for r in {r.topic: r for r in own if r.facts.nature != "DERIVED"}.values():
@@ -53,6 +54,7 @@ def test_a_form_that_is_sent_back_as_it_opened_changes_nothing(office, clerk):
     )
 
 
+@pytest.mark.resting
 def test_the_check_and_the_receipt_show_the_net_effect_and_it_can_be_undone(office, clerk, cut):
     before = office.card(A).past
     unreasoned = checked(clerk, cut, {"points": "8,5", "corrects.reason": ""})
@@ -74,6 +76,7 @@ def test_the_check_and_the_receipt_show_the_net_effect_and_it_can_be_undone(offi
     assert office.card(A).past == before
 
 
+@pytest.mark.resting
 def test_a_corrected_step_is_one_step_also_after_it_was_carried(office, clerk, cut):
     then = clerk.recorded
     confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
@@ -108,6 +111,7 @@ def test_another_body_is_told_who_can_correct(at_desk, cut):
     assert "do Phòng Nội vụ ghi vào sổ" in refused.main.text
 
 
+@pytest.mark.resting
 def test_the_head_sees_a_correction_after_the_lock_and_objects(office, at_desk, clerk, cut):
     confirm(clerk, checked(clerk, cut, {"points": "8,5"}))
     head = at_desk(HEAD.person)
@@ -121,6 +125,7 @@ def test_the_head_sees_a_correction_after_the_lock_and_objects(office, at_desk, 
     )
 
 
+@pytest.mark.resting
 def test_a_flag_is_closed_from_where_it_is_shown(at_desk, clerk, ruling):
     def ways(browser):
         pages = (f"{OF_A}/scorecard", "/seasons/2024/awards", "/seasons/2024/awards/changed")
@@ -162,6 +167,7 @@ def way(page, says):
     return next(a.attributes["href"] for a in page.main.all("a") if says in a.text)
 
 
+@pytest.mark.resting
 def test_a_correction_is_named_at_the_award_and_mended_again_after_another(office, clerk, cut):
     before = office.stand.journal.head()[0]
     grant = step(office, f"award/2024/{A}", "decided").position
@@ -196,6 +202,7 @@ def test_a_correction_is_named_at_the_award_and_mended_again_after_another(offic
 
 
 @pytest.mark.parametrize("right", [{"on": "08/12/2024"}, {"source.printed": "Biên bản số 4/BB"}])
+@pytest.mark.resting
 def test_the_check_tells_of_entries_that_keep_the_old_day_or_paper(office, clerk, right):
     check = checked(clerk, step(office, CARD, "completed").position, right)
     assert "1 việc khác của cùng lần ghi" in check.main.text
@@ -205,6 +212,7 @@ def test_the_check_tells_of_entries_that_keep_the_old_day_or_paper(office, clerk
     assert "đã sửa" in clerk.read(f"{OF_A}/scorecard").main.one(class_="story").text
 
 
+@pytest.mark.resting
 def test_an_undone_correction_of_a_grant_does_not_read_as_a_void_grant(office, clerk):
     grant = step(office, f"award/2024/{A}", "decided").position
     receipt = confirm(clerk, checked(clerk, grant, {"on": "19/12/2024"}))
@@ -215,6 +223,7 @@ def test_an_undone_correction_of_a_grant_does_not_read_as_a_void_grant(office, c
     assert "Ghi nhầm" not in clerk.read(f"{OF_A}/scorecard").main.text
 
 
+@pytest.mark.resting
 def test_an_undone_correction_moves_no_total_in_the_story(clerk, cut):
     receipt = confirm(clerk, checked(clerk, cut, {"points": "9"}))
     resent(clerk, clerk.read(way(receipt, "Trở lại như trước")), {"reason": "không phải 9"})
@@ -225,6 +234,7 @@ def test_an_undone_correction_moves_no_total_in_the_story(clerk, cut):
     assert "Bỏ vì ghi nhầm" not in story.text
 
 
+@pytest.mark.resting
 def test_the_form_asks_whether_the_clusters_document_states_a_corrected_figure(office, clerk):
     sheet = step(office, CARD, "submitted").position
     asked = checked(clerk, sheet, {"lines.0.points": "379"})
@@ -234,6 +244,7 @@ def test_the_form_asks_whether_the_clusters_document_states_a_corrected_figure(o
     assert "giữ nguyên 380" in resent(clerk, asked, {"corrects.keep_stated": "1"}).main.text
 
 
+@pytest.mark.resting
 def test_a_reviewed_sheet_of_the_wrong_unit_is_led_to_two_entries(office, clerk):
     refused = checked(clerk, step(office, CARD, "submitted").position, {"o.unit": UNSCORED})
     assert "rà soát" in refused.main.one(class_="faults").text
@@ -258,6 +269,7 @@ def test_a_mended_name_leads_to_that_of_the_party_organisation(office, clerk):
     assert "viết sai tên «Tổ chức đảng" in clerk.read(way(receipt, "Sửa cả tên này")).main.text
 
 
+@pytest.mark.resting
 def test_a_corrected_rating_is_named_and_is_no_routine(office, clerk):
     rating = step(office, f"party-rating/2024/DB-{A}", "recorded").position
     check = checked(clerk, rating, {"on": "09/12/2024"})
@@ -284,6 +296,7 @@ def test_a_deduction_leads_to_the_correction_of_its_reprimand(office, clerk):
     assert way(form, "Sửa số, ngày") == f"/events/{forwarded.position}/correction"
 
 
+@pytest.mark.resting
 def test_a_kind_of_findings_that_are_all_cured_says_so(clerk, ruling, monkeypatch):
     confirm(clerk, checked(clerk, ruling, {"effects.0.points": "30"}))
     confirm(clerk, checked(clerk, ruling, {"effects.0.points": "73"}))

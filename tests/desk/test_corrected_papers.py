@@ -35,6 +35,7 @@ def recorded(clerk, answers=None):
     assert done.startswith("Đã ghi vào sổ"), done
 
 
+@pytest.mark.resting
 def test_a_corrected_letter_in_the_inbox_moves_the_reprimand_to_its_unit(office, at_desk):
     office.put(
         "reprimand.forward", STANDING, date(2024, 9, 22), season="2024", batch="2024-09",
@@ -80,6 +81,7 @@ def test_a_typed_letter_adds_its_unit_only_when_the_clerk_says_so(office, at_des
     assert reprimanded(office) == [("PX01", "PHE_BINH"), ("PX02", "PHE_BINH")]
 
 
+@pytest.mark.resting
 def test_a_corrected_proposal_takes_the_place_of_the_first(office, at_desk):
     browser = at_desk(STANDING.person)
     for unit, answers in ("PX01", {}), ("PX02", CORRECTING):
@@ -92,6 +94,7 @@ def test_a_corrected_proposal_takes_the_place_of_the_first(office, at_desk):
     assert [unit for unit, award in awards.items() if award.proposals] == ["PX02"]
 
 
+@pytest.mark.resting
 def test_a_corrected_verification_leaves_no_cut_and_no_raise_on_the_first_unit(
     stand, office, at_desk
 ):
@@ -120,6 +123,7 @@ def test_a_corrected_verification_leaves_no_cut_and_no_raise_on_the_first_unit(
     assert not cards[0].determined
 
 
+@pytest.mark.resting
 def test_a_corrected_letter_is_cited_and_changes_neither_issuer_nor_day_of_sending(office, at_desk):
     browser, holds = at_desk(STANDING.person), "Văn bản phê bình, nhắc nhở, điền tay"
     first, second = (

@@ -79,6 +79,7 @@ def shown(stand, browser, *kinds):
 
 
 @pytest.mark.parametrize(("code", "now", "claimed", "most"), CASES)
+@pytest.mark.resting
 def test_it_runs_from_raising_to_decision(stand, at_desk, code, now, claimed, most):
     now, claimed, council = Decimal(now), Decimal(claimed), at_desk(COUNCIL.person)
     review(stand)
@@ -154,6 +155,7 @@ def test_a_deduction_that_is_cancelled_after_a_review_by_groups_gives_93(stand, 
 
 
 @pytest.mark.parametrize(("answer", "expected"), [("1", "92"), ("0", "91.5")])
+@pytest.mark.resting
 def test_a_decision_below_a_difference_says_whether_it_itemises(stand, at_desk, answer, expected):
     review(stand)
     complain(stand, "II.2", "9.5")

@@ -1,5 +1,7 @@
 """The clerk enters others' papers on their sheets; they see it, and can object."""
 
+import pytest
+
 from ledger.questions.organising.directory import names_now
 from tests.acts.conftest import HEAD, HEAD_UNIT, PAPER, STANDING, UNITS, A
 from tests.acts.test_disputes import escalated
@@ -20,6 +22,7 @@ def chosen(page, name):
     return [one.attributes["value"] for one in options if "selected" in one.attributes]
 
 
+@pytest.mark.resting
 def test_the_list_of_work_leads_from_what_waits_for_the_head_to_the_heads_sheet(office, at_desk):
     office.submitted(A)
     clerk = at_desk(STANDING.person)

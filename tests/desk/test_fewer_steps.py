@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.desk.forms.open_matters import is_matter_offered
@@ -70,6 +72,7 @@ def test_a_row_that_is_taken_out_of_a_list_asks_nothing(stand, office, at_desk):
     assert seen.page.main.all("button", value="record")
 
 
+@pytest.mark.resting
 def test_a_blocks_table_asks_before_it_becomes_the_standing_bodys(stand, office, at_desk):
     self_scored(stand)
     book = workbook(
@@ -93,6 +96,7 @@ def test_a_self_score_is_corrected_as_a_self_score(stand, office, at_desk):
     assert stand.ledger.state(Scorecard, SEASON, A).total_and_missing(Layer.SELF)[0] == 83
 
 
+@pytest.mark.resting
 def test_the_council_decides_without_a_report_that_nobody_asks_for(stand, office, at_desk):
     ward = reviewed(stand)
     decided = disagree(ward)

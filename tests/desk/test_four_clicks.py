@@ -99,7 +99,7 @@ def put_right(page, name, value):
 @pytest.mark.parametrize(
     ("entry", "name", "value", "says"), SLIPS, ids=[f"{s[0]}-{s[1]}" for s in SLIPS]
 )
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_a_slip_is_mended_in_four_clicks(office, page, entry, name, value, says):
     page.goto(f"/events/{step(office, *ENTRIES[entry]).position}")
     page.click("a.mend")
@@ -117,7 +117,7 @@ def test_a_slip_is_mended_in_four_clicks(office, page, entry, name, value, says)
 
 
 @pytest.mark.parametrize("unit", [A, B, UNSCORED])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_a_name_is_mended_from_any_card(page, unit):
     """For a unit without a score, the ranking leads to its own page."""
     page.goto(

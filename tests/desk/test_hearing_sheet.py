@@ -116,6 +116,7 @@ def test_a_disagreement_on_an_agreed_card_waits_for_nothing(heard):
 # The motion
 
 
+@pytest.mark.resting
 def test_a_ballot_says_what_was_voted_on_wherever_it_is_shown(heard, at_desk):
     sit(heard, "HD-23", 23)
     council = at_desk(COUNCIL.person)
@@ -208,6 +209,7 @@ def test_the_outcome_that_was_carried_is_offered_for_the_decision(heard, at_desk
 
 
 @pytest.mark.parametrize(("ballot", "waits"), [(CARRIED, True), (FAILED, False)])
+@pytest.mark.resting
 def test_after_the_vote_the_decision_waits_in_the_list_of_work_with_its_draft(
     heard, at_desk, ballot, waits
 ):
@@ -416,7 +418,7 @@ def test_the_two_forms_of_the_sheet_share_no_id(heard, at_desk):
     assert twice(page) == []
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_no_form_of_the_desk_has_an_id_twice(heard, at_desk):
     sit(heard, "HD-23", 23)
     heard.reviewing(B)

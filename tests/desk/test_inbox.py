@@ -73,6 +73,7 @@ def test_a_file_is_recognised_by_its_headings(text, kind):
     assert FileSummary.of(glance.json).kind == kind
 
 
+@pytest.mark.resting
 def test_files_wait_in_order_and_self_scores_are_recorded_together(office, at_desk):
     browser = at_desk(STANDING.person)
     clerk = dropped(
@@ -96,6 +97,7 @@ def test_files_wait_in_order_and_self_scores_are_recorded_together(office, at_de
     assert "thành tích các năm trước" in clerk.press("Tiếp tục", {"_kind": "results.record"})
 
 
+@pytest.mark.resting
 def test_our_own_forms_are_read_together_and_a_faulty_one_comes_back_alone(office, at_desk):
     files = {}
     for name, unit, first in (("a.xlsx", A, 7), ("b.xlsx", "PX04", "bảy")):
@@ -116,6 +118,7 @@ def test_our_own_forms_are_read_together_and_a_faulty_one_comes_back_alone(offic
     assert "bảy" in [cell.value for row in sheet for cell in row if cell.comment]
 
 
+@pytest.mark.resting
 def test_a_name_is_recognised_once_the_list_is_recorded_and_its_spelling_mended(office, at_desk):
     listed = "Đơn vị;Khối\nTrường Kim Đông;Khối Trường".encode()
     clerk = dropped(at_desk(STANDING.person), tc=form_of("TRƯỜNG KIM ĐỒNG", 16), ds=listed,
@@ -195,6 +198,7 @@ def test_too_many_files_are_refused_with_the_limit(office, at_desk):
     assert "tối đa 100 tệp" in page.main.text
 
 
+@pytest.mark.resting
 def test_a_self_score_among_several_keeps_the_number_of_its_paper_and_its_file(office, at_desk):
     book = openpyxl.load_workbook(BytesIO(form_of("Phường PX01", 16)))
     book.active.insert_rows(1)
@@ -502,6 +506,7 @@ def test_criteria_stand_in_the_name_of_their_papers_issuer(office, at_desk, chos
 
 
 @pytest.mark.parametrize("keeps", ["1", ""])
+@pytest.mark.resting
 def test_a_table_is_kept_as_its_paper_unless_the_clerk_declines(office, at_desk, keeps):
     head = [("Đảng ủy Mẫu",), ("(Kèm theo Quyết định số 88-QĐ/ĐU ngày 08/11/2024)",)]
     book = workbook(*head, *(line.split(";") for line in RATED.splitlines()))

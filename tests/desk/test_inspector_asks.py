@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from ledger.questions.inspecting.inquiries import inquiries
 from tests.acts.conftest import HEAD, HEAD_UNIT, INSPECTOR, PAPER, STANDING, A, member
 from tests.desk.test_recording import PDF, confirm
@@ -13,6 +15,7 @@ def waiting(page):
     return [a.attributes["href"] for a in page.main.all("a") if "Trả lời yêu cầu" in a.text]
 
 
+@pytest.mark.resting
 def test_a_head_answers_late_about_a_closed_season_while_the_next_one_runs(office, at_desk):
     office.reviewing(A)
     about = office.card(A).submitted_at

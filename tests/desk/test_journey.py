@@ -54,7 +54,7 @@ def sound(page, *, scripts: bool) -> None:
 
 
 @pytest.mark.parametrize(("unit", "scripts"), [(UNITS[0], False), (UNITS[3], True)])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_a_head_corrects_a_form_decides_about_a_moved_figure_and_records_it(
     office, open_page, unit, scripts
 ):

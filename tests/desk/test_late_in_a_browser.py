@@ -47,6 +47,7 @@ def record(page):
     assert page.inner_text("h1").startswith("Đã ghi vào sổ"), page.inner_text("main")
 
 
+@pytest.mark.resting
 def test_late_papers_go_in_at_their_own_days(open_page, office):
     clerk = Clerk(office, [REVIEW, SECOND, LARGE, MINUTES])
     for one in (REVIEW, SECOND, LARGE):

@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from ledger.importing.season_files.summary_comparison import compare_summary
 from ledger.questions.scoring.standings import standings
 from ledger.tables import open_sheets
@@ -55,6 +57,7 @@ def reprimands(clerk, *rows, batch="2024-11"):
     return load(clerk, "VP:OFFICE", "reprimand.forward", book, season="2024", batch=batch)
 
 
+@pytest.mark.resting
 def test_every_row_of_a_list_of_reprimands_is_taken_refused_or_named(at_desk):
     clerk = at_desk(OFFICE.person)
     first = ("45/UBND-VP", "05/11/2024", "Phê bình", "Phường PX01")
@@ -104,6 +107,7 @@ def test_a_comparison_names_what_it_did_not_compare(office):
         )
 
 
+@pytest.mark.resting
 def test_files_and_standings_of_a_season_use_the_names_of_that_season(office, at_desk):
     office.verified("PX01")
     for unit, name in (("PX01", "Phường Hoà Mẫu"), ("PX02", "Phường PX01")):

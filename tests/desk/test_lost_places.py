@@ -161,6 +161,7 @@ def test_the_same_points_give_the_same_lost_place_whichever_act_set_them(office,
     assert all(("Hội đồng" in debt.says) == (act is decide) for debt in debts)
 
 
+@pytest.mark.resting
 def test_the_council_and_its_clerk_are_told_and_the_overtaken_units_are_not_preset(office):
     assert presets(office) == {A: FLAG, B: MERIT}
     determine(office, C, 390)

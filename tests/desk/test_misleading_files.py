@@ -185,6 +185,7 @@ def test_the_page_asks_which_block_of_ratings_counts(at_desk):
     assert [level for level in chosen if level in PARTY_LEVELS] == ["COMPLETED", "NOT_COMPLETED"]
 
 
+@pytest.mark.resting
 def test_a_column_of_another_year_makes_way_for_one_with_an_unknown_heading(at_desk):
     party = at_desk(PARTY.person)
     rows = [

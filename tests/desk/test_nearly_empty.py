@@ -82,7 +82,7 @@ def dead_ends(page, ways_out):
 
 
 @pytest.mark.parametrize("with_unit", [False, True])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_no_form_has_a_required_field_that_is_empty_and_silent(stand, at_desk, with_unit):
     left = {
         act: one for act, one in ACTIONS.items() if not why_command_unavailable(regulation(), act)

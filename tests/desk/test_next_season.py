@@ -57,6 +57,7 @@ def topics(receipt) -> list[str]:
     return [event.topic.removesuffix(".v1").partition(".")[2] for event in receipt.events]
 
 
+@pytest.mark.resting
 def test_a_ward_goes_into_next_year_in_three_clicks_and_both_heads_work(office, seated):
     ward = under(office.stand, WARD)
     introduce(ward, "2026", "2027")
@@ -135,6 +136,7 @@ def test_each_part_can_be_changed_under_a_shipped_regulation(office, seated):
     assert any("năm sau theo quy định khác" in says for says in receipt.notices)
 
 
+@pytest.mark.resting
 def test_criteria_are_changed_on_the_sheet_before_they_are_recorded(office, seated):
     under(office.stand, WARD)
     clerk, journal = seated(STANDING), office.stand.journal

@@ -60,6 +60,7 @@ def test_a_missing_field_hides_no_missing_document_or_reason_of_any_act(office):
             assert {fault.path[0] for fault in besides.errors} == needed, act
 
 
+@pytest.mark.resting
 def test_a_conference_is_offered_only_the_awards_for_which_it_nominates(office, at_desk):
     office.agreed(A)
     form = f"/desk/{HEAD_UNIT}:HEAD/acts/cluster.hold-conference?season=2024&cluster=C1"

@@ -105,6 +105,7 @@ def test_a_printed_self_score_fills_the_units_form_and_is_sent_from_there(unit):
     assert [(note.criterion, note.note) for note in facts.notes] == [("I.1", "Chờ số liệu")]
 
 
+@pytest.mark.resting
 def test_the_same_file_again_records_nothing_and_another_figure_needs_a_reason(unit):
     confirm(unit, into_form(unit, score(unit, workbook(*PRINTED))))
     assert "không phải ghi lại" in as_written(unit, score(unit, workbook(*PRINTED))).main.text
@@ -154,6 +155,7 @@ def test_a_column_that_was_left_out_of_one_file_is_named_in_the_next(unit):
     assert "cộng lại 375,00 điểm" in again
 
 
+@pytest.mark.resting
 def test_cells_that_cannot_be_used_are_all_named_and_hold_the_card_back_until_mended(office, unit):
     rows = [
         (*row[:3], "bảy", *row[4:]) if row[1:2] == ("Tiêu chí I.1",) else row for row in PRINTED
@@ -232,6 +234,7 @@ def test_a_workbook_comes_back_with_its_formats_and_a_note_at_each_wrong_cell(un
     assert "không phải là số" in sent.active["B2"].comment.text
 
 
+@pytest.mark.resting
 def test_a_list_with_marks_under_the_levels_rates_party_organisations(office, at_desk):
     office.rated("PX04", "GOOD")
     party = at_desk(PARTY.person)
@@ -258,6 +261,7 @@ def test_a_list_with_marks_under_the_levels_rates_party_organisations(office, at
     assert [chosen[f"ratings.{n}.level"] for n in (0, 1)] == ["EXCELLENT", "GOOD"]
 
 
+@pytest.mark.resting
 def test_a_months_documents_are_read_with_their_units_and_those_forwarded_before_are_left_out(
     office, at_desk
 ):
@@ -280,6 +284,7 @@ def test_a_months_documents_are_read_with_their_units_and_those_forwarded_before
     assert "không phải ghi lại" in again.main.text
 
 
+@pytest.mark.resting
 def test_a_list_with_headings_for_awards_proposes_units_and_names_the_persons_left_out(
     office, at_desk
 ):
@@ -310,6 +315,7 @@ def test_a_list_with_headings_for_awards_proposes_units_and_names_the_persons_le
     assert "Phường PX01" in check.main.text
 
 
+@pytest.mark.resting
 def test_the_standing_body_loads_a_workbook_with_a_sheet_for_each_unit(office, at_desk):
     clerk, hat, act = at_desk(STANDING.person), "PNV:STANDING_BODY", "cluster.submit-scores"
     other = [(*row[:3], 300, *row[4:]) if row[1:2] == ("Tiêu chí I.1",) else row for row in PRINTED]
@@ -358,6 +364,7 @@ def with_points(points, note="Chờ số liệu"):
     ]
 
 
+@pytest.mark.resting
 def test_a_cell_that_cannot_be_used_keeps_only_its_unit_out_of_a_clusters_form(office, at_desk):
     clerk, act = at_desk(STANDING.person), "cluster.submit-scores"
     book = workbook(*PRINTED, sheet="PX01", PX04=with_points("bảy"))
@@ -368,6 +375,7 @@ def test_a_cell_that_cannot_be_used_keeps_only_its_unit_out_of_a_clusters_form(o
     assert (office.total(A, "self"), office.score("PX04").get("self")) == (Decimal("942.5"), None)
 
 
+@pytest.mark.resting
 def test_the_form_of_a_whole_cluster_opens_at_what_must_be_corrected(at_desk):
     clerk, act = at_desk(STANDING.person), "cluster.submit-scores"
     book = workbook(*PRINTED, sheet="PX01", PX04=with_points(None), PX05=PRINTED)
@@ -389,6 +397,7 @@ def test_points_that_the_ledger_would_refuse_are_named_with_their_cell(unit):
     assert "ô D7: để trống" in score(unit, workbook(*with_points(None))).main.text
 
 
+@pytest.mark.resting
 def test_a_damaged_note_is_told_at_the_preview_and_stays_out_of_the_form(unit):
     head = unit.recorded
     page = score(unit, workbook(*with_points(380, "Ch? s? li?u")))

@@ -4,6 +4,8 @@ from contextlib import closing
 from datetime import date
 from typing import get_args
 
+import pytest
+
 from ledger.cli.inspecting.awards import register_lines
 from ledger.cli.inspecting.wording import AnswerFormatter
 from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
@@ -45,6 +47,7 @@ def test_every_fault_is_counted_as_one_and_no_task_is():
         assert heading.partition("; ")[2] == "1 trường hợp còn việc chưa xong"
 
 
+@pytest.mark.resting
 def test_readers_agree_on_an_award_whose_rating_is_changed_after_it(office, at_desk):
     stand, reader, seen = office.stand, at_desk(INSPECTOR.person), [0]
     ledger = stand.ledger

@@ -48,6 +48,7 @@ def unit(at_desk):
     return at_desk(member(A).person)
 
 
+@pytest.mark.resting
 def test_the_second_of_two_corrections_keeps_its_typing_and_the_first(office, unit, sent):
     first, second = mend(unit, sent), mend(unit, sent)
     record(unit, resent(unit, first, {"lines.0.points": "379", "notes.1.note": "Xem phụ lục"}))

@@ -19,6 +19,7 @@ def address(office):
     yield from serving(application(office.stand.ledger))
 
 
+@pytest.mark.resting
 def test_the_second_tab_shows_what_changed_on_a_phones_first_screen(office, open_page):
     sent = office.put("scorecard.submit", member(A), lines=lines(), **office.of(A)).position
     tabs = [open_page(person=member(A).person, scripts=True, width=390) for _ in range(2)]

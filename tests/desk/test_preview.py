@@ -66,6 +66,7 @@ def test_each_column_and_row_says_what_it_is_and_a_cell_what_is_recorded(unit):
     assert seen.press("Đưa vào phiếu").startswith("Kiểm tra")
 
 
+@pytest.mark.resting
 def test_one_slip_is_one_question_at_its_cell_and_can_be_taken_back(unit):
     seen = Previewing(unit, score(unit, workbook(*changed("Tiêu chí I.1", 308))))
     assert "Ô D7 ghi 308 có đúng không?" in seen.page.main.one("legend").text
@@ -78,6 +79,7 @@ def test_one_slip_is_one_question_at_its_cell_and_can_be_taken_back(unit):
     assert "Ô D7 ghi 308" in seen.rule(D7="308")
 
 
+@pytest.mark.resting
 def test_a_change_is_shown_before_it_goes_into_the_form(unit):
     seen = Previewing(unit, score(unit, workbook(*SOUND)))
     assert "sửa thành «(trống)»" in seen.rule("Đưa vào phiếu", G7="")
@@ -95,6 +97,7 @@ def test_a_row_in_other_words_is_given_its_criterion_and_a_stray_one_is_left_out
     )
 
 
+@pytest.mark.resting
 def test_criteria_under_unknown_headings_are_named_and_held_against_the_scale(at_desk):
     head = at_desk(HEAD.person)
     rows = ("Ký hiệu", "Việc", "Mức"), (1, "Thu", 400), (2, "Chi", 350), (3, "Số hóa", 2501)
@@ -107,6 +110,7 @@ def test_criteria_under_unknown_headings_are_named_and_held_against_the_scale(at
     assert "cộng lại 1.000,00 điểm" in seen.answer("Sửa thành 250")
 
 
+@pytest.mark.resting
 def test_a_long_table_is_shown_in_parts(unit):
     seen = Previewing(unit, score(unit, workbook(*SOUND, *[("Ghi thêm",)] * 300)))
     seen.rule(G7="Đã có số liệu")
@@ -128,6 +132,7 @@ def test_a_summary_gives_the_self_score_of_each_unit_and_asks_about_an_unknown_o
     assert seen.taken()["E"] == "Phường PX04"
 
 
+@pytest.mark.resting
 def test_a_summary_of_the_review_changes_only_the_figures_that_differ(office, at_desk):
     office.reviewing(A)
     head, hat = at_desk(HEAD.person), f"{HEAD.body}:HEAD"
@@ -151,6 +156,7 @@ def test_a_summary_of_the_review_changes_only_the_figures_that_differ(office, at
     assert dict(after) == before | {"I.1": Decimal("301.5")}
 
 
+@pytest.mark.resting
 def test_a_row_that_is_left_out_later_leaves_the_shared_draft_and_another_file_adds_to_it(
     office, at_desk
 ):
@@ -245,6 +251,7 @@ def test_a_column_in_words_is_read_and_is_not_displaced_by_a_ruling(office, at_d
     assert "Cột nào là điểm rà soát" in seen.rule(D=f"Phường {A}")
 
 
+@pytest.mark.resting
 def test_a_review_opens_the_card_unless_that_is_open(office, at_desk):
     office.submitted(A)
     seen = review(at_desk, ("TT", "Nội dung", f"Phường {A}"), ("I.1", "Tiêu chí I.1", 301))

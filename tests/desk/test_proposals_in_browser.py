@@ -23,6 +23,7 @@ def app(ledger):
     return application(ledger)
 
 
+@pytest.mark.resting
 def test_the_sheet_asks_and_the_check_page_names_a_flag_left_empty(open_page):
     page = open_page(person=COUNCIL.person)
     sheet = f"/desk/HD:COUNCIL/seasons/{SEASON}/awards/proposals"

@@ -71,6 +71,7 @@ def test_a_misread_list_of_new_units_is_shown_beside_its_text(office, at_desk, n
     assert not clerk.page.main.all("button", value="record")
 
 
+@pytest.mark.resting
 def test_new_names_are_edited_and_begin_on_the_day_of_their_decision(browser):
     listing = "Điều 1. Thành lập Cụm thi đua số 21 gồm UBND các phường Mẫu Sen, Mẫu Mai."
     decision = paper("2/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc lập cụm thi đua", listing, day="5 tháng 3 năm 2024")  # fmt: skip
@@ -114,6 +115,7 @@ def test_a_command_asks_once_and_grants_no_ward_the_award_of_its_section(browser
         ("Phường PX03 nộp đủ; Phường PX01, Phường PX02 chậm. Phê bình hai nơi sau.", "2a,3a"),
     ],
 )
+@pytest.mark.resting
 def test_a_letter_that_seems_to_blame_one_unit_gets_the_ticked_ones(office, at_desk, text, codes):
     letter = paper("4/UBND-VP\nV/v phê bình chậm báo cáo", text, day="18 tháng 9 năm 2024")
     clerk = opened(
@@ -127,6 +129,7 @@ def test_a_letter_that_seems_to_blame_one_unit_gets_the_ticked_ones(office, at_d
     assert (document.kind, document.units) == ("PHE_BINH", ("PX01", "PX02"))
 
 
+@pytest.mark.resting
 def test_the_page_of_a_long_sentence_grows_with_its_length(office, at_desk):
     def size(names):
         listed = ", ".join(f"Thôn Mẫu {n}" for n in range(names))

@@ -24,6 +24,7 @@ def app(postgres, template):
 
 
 @pytest.mark.parametrize("width", [1100, 360])
+@pytest.mark.resting
 def test_nothing_is_ticked_and_each_unit_gets_the_chosen_award(open_page, width):
     name = f"{width}.docx"
     decision = paper(f"{width}/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc khen thưởng năm 2024", SENTENCE)

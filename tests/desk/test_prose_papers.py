@@ -2,6 +2,7 @@
 
 from datetime import date
 
+import pytest
 from starlette.testclient import TestClient
 
 from ledger.accounts import sessions
@@ -40,6 +41,7 @@ def test_a_decision_forms_its_cluster_and_a_wrong_count_is_shown_first(office, a
     ]
 
 
+@pytest.mark.resting
 def test_a_letter_treats_its_units_differently_and_states_no_forwarding(office, at_desk):
     letter = paper(
         "4/UBND-VP\nV/v chấn chỉnh báo cáo", "1. Phê bình Phường PX01 chậm báo cáo tháng 8.",
@@ -92,6 +94,7 @@ def test_conclusions_propose_on_their_sessions_day_and_say_why_a_unit_is_left_ou
     assert proposal.facts.reason == "Không đề nghị Phường PX02: xếp sau"
 
 
+@pytest.mark.resting
 def test_an_office_that_enters_reprimands_itself_is_not_told_to_register_a_body(postgres, template):
     letter = paper(
         "4/UBND-VP\nV/v chấn chỉnh báo cáo", "1. Phê bình {} và {} do chậm báo cáo.".format(

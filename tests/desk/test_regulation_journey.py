@@ -68,6 +68,7 @@ def go_on(page, *, without=()) -> None:
         page.click("text=Lưu và tiếp tục")
 
 
+@pytest.mark.resting
 def test_a_regulation_of_100_points_with_three_awards_by_place(ledger, open_page):  # noqa: PLR0915
     page = open_page(person="p-vh", scripts=True, width=1280)
     page.click("main >> a:text-is('Quy định')")

@@ -24,7 +24,7 @@ def stands(events):
     ]
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_every_act_of_the_demo_season_records_what_its_rehearsal_showed(stand, monkeypatch):
     rehearsed = set()
 

@@ -61,8 +61,8 @@ class Hand:
         assert self.page.inner_text("h1").startswith("Đã ghi vào sổ"), self.page.inner_text("main")
 
 
-@pytest.mark.rotates(parts=5)
 @pytest.mark.parametrize("kind", REMEDIES)
+@pytest.mark.resting
 def test_from_the_letter_to_the_notice(open_page, office, kind):
     case, check = CASES[kind], ".bar button[value=check]"
     fact = case.before and case.before(office)

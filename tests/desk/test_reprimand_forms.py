@@ -100,6 +100,7 @@ def deduct(page, printed, amount):
 
 
 @in_browser
+@pytest.mark.resting
 def test_a_second_reprimand_typed_with_a_minus_costs_its_amount(ward, open_page):
     page = open_page(person=HEAD.person, scripts=True)
     deduct(page, FIRST, "-5")
@@ -110,6 +111,7 @@ def test_a_second_reprimand_typed_with_a_minus_costs_its_amount(ward, open_page)
 
 
 @in_browser
+@pytest.mark.resting
 def test_a_corrected_reprimand_leaves_the_next_one_its_amount(ward, open_page):
     page = open_page(person=HEAD.person, scripts=True)
     deduct(page, FIRST, "−15")
@@ -139,6 +141,7 @@ def heard(office, reason, *, is_agreed=True):
 
 
 @in_browser
+@pytest.mark.resting
 def test_the_council_deducts_the_reprimand_that_a_rival_cites(ward, open_page):
     page = open_page(person=COUNCIL.person, scripts=True)
     page.goto(heard(ward, "Chưa trừ điểm phê bình tại văn bản 412/UBND-VP"))
@@ -152,6 +155,7 @@ def test_the_council_deducts_the_reprimand_that_a_rival_cites(ward, open_page):
 
 
 @in_browser
+@pytest.mark.resting
 def test_the_council_decides_points_before_the_cluster_has_met(ward, open_page):
     page = open_page(person=COUNCIL.person, scripts=True)
     page.goto(heard(ward, "Chưa trừ điểm phê bình tại văn bản 412/UBND-VP", is_agreed=False))
@@ -167,6 +171,7 @@ def test_the_council_decides_points_before_the_cluster_has_met(ward, open_page):
 
 
 @in_browser
+@pytest.mark.resting
 def test_a_paper_is_withdrawn_for_one_of_its_units(ward, open_page):
     page = open_page(person=OFFICE.person, scripts=True)
     page.goto(form_of(OFFICE, "reprimand.withdraw", "batch=T11&code=VB1"))

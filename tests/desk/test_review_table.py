@@ -110,6 +110,7 @@ def test_a_cell_that_cannot_be_used_leaves_its_unit_for_later(ward, at_desk):
     assert [steps(ward, unit) for unit in (A, B, C)] == ["", "submitted opened completed", ""]
 
 
+@pytest.mark.resting
 def test_a_cut_is_tied_to_a_reprimand_that_is_recorded_later(ward, at_desk):
     typed_in(ward, EARLY, A, B)
     why = "Trừ 2 điểm tiêu chí 2: bị phê bình tại Công văn số 4/VP"
@@ -130,6 +131,7 @@ def test_a_cut_is_tied_to_a_reprimand_that_is_recorded_later(ward, at_desk):
     assert [one.state for one in papers] == ["APPLIED", "UNAPPLIED"]
 
 
+@pytest.mark.resting
 def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_desk):
     paper = {"code": "V1", "document": {"printed": "Công văn số 4/VP", "date": "2026-08-03"}}
     ward.put(
@@ -173,6 +175,7 @@ def test_minutes_are_recorded_corrected_objected_to_and_voided_as_one(ward, at_d
 
 
 @pytest.mark.parametrize("dropped", [True, False])
+@pytest.mark.resting
 def test_a_self_score_that_the_table_has_otherwise_is_corrected_and_no_rise(ward, at_desk, dropped):
     typed_in(ward, EARLY, B, A)
     seen = shown(at_desk, dropped=dropped, **{A: (50, 50, 30, 30)})
@@ -212,6 +215,7 @@ def test_each_step_needs_its_own_right(stand, at_desk):
     assert last.facts.meeting
 
 
+@pytest.mark.resting
 def test_a_review_before_its_self_score_is_asked_about_and_the_chart_ends_right(ward, at_desk):
     typed_in(ward, None, A)
     seen = shown(at_desk, **{A: (50, 45, 20, 20)})
@@ -223,6 +227,7 @@ def test_a_review_before_its_self_score_is_asked_about_and_the_chart_ends_right(
     assert [(day.total, day.delta) for day in days] == [(65, -5)]
 
 
+@pytest.mark.resting
 def test_self_scores_of_several_clusters_keep_their_own_papers_and_days(ward, at_desk):
     first = date(2026, 1, 1)
     own = {"from_day": first, "document": PAPER}
@@ -259,6 +264,7 @@ def test_self_scores_of_several_clusters_keep_their_own_papers_and_days(ward, at
     assert all(r.on_behalf_of in r.facts.document.printed for r in sent)
 
 
+@pytest.mark.resting
 def test_minutes_lock_no_card_that_has_moved_and_none_under_the_next_paper(ward, at_desk):
     typed_in(ward, EARLY, A, B, C)
     ward.put("cluster.open-reviews", HEAD, EARLY, units=[A, B, C], **C1)
@@ -358,6 +364,7 @@ def costs(ward):
         (None, -7, BOTH, [5, 2, 63], "scored applied applied"),
     ],
 )
+@pytest.mark.rotates
 def test_each_paper_of_a_note_costs_its_amount_and_the_cell_keeps_its_figure(
     stand, office, at_desk, own, figure, note, expected, made
 ):
@@ -375,6 +382,7 @@ def test_each_paper_of_a_note_costs_its_amount_and_the_cell_keeps_its_figure(
         (BOTH, "các văn bản trừ 7 điểm, mà tiêu chí 3 chỉ bị trừ 6"),
     ],
 )
+@pytest.mark.resting
 def test_a_unit_waits_for_amounts_that_its_cell_bears(stand, office, at_desk, note, says):
     ward = penalised(stand)
     seen = noted(at_desk, -6, note)
@@ -394,6 +402,7 @@ def test_a_paper_that_the_figure_cannot_have_is_doubted_and_stays_unapplied(stan
     assert costs(ward) == [None, None, 70]
 
 
+@pytest.mark.resting
 def test_a_late_paper_takes_the_rest_of_its_cell_and_another_amount_is_doubted(ward, at_desk):
     typed_in(ward, EARLY, A)
     reprimanded(ward, 305)
@@ -423,6 +432,7 @@ def test_a_late_paper_takes_the_rest_of_its_cell_and_another_amount_is_doubted(w
         (-3, "305/VP đã thu hồi; bị nhắc nhở tại 412/VP (trừ 2 điểm)", [0, 2, 67]),
     ],
 )
+@pytest.mark.rotates
 def test_an_applied_paper_is_not_deducted_again_and_a_raise_may_return_it(
     stand, office, at_desk, figure, note, expected
 ):
@@ -447,6 +457,7 @@ def test_a_rows_note_gives_each_paper_the_line_that_fell_by_its_amount(ward, at_
     assert [p.cost_text for p in papers] == ["trừ 5 điểm ở tiêu chí 2", "trừ 2 điểm ở tiêu chí 1"]
 
 
+@pytest.mark.resting
 def test_a_rows_note_does_not_charge_another_cut_to_an_applied_paper(stand, office, at_desk):
     ward = penalised(stand)
     record(noted(at_desk, -7, BOTH), MINUTES)
@@ -474,6 +485,7 @@ def test_the_heads_sheet_shows_a_tables_papers_and_posts_them(stand, office, at_
 
 
 @pytest.mark.parametrize(("own", "row"), [("0", 0), ("-2", 1)])
+@pytest.mark.resting
 def test_a_whole_table_is_corrected_with_its_amounts(stand, office, at_desk, own, row):
     ward = penalised(stand, own)
     record(seen := noted(at_desk, -8, BOTH), MINUTES)
@@ -486,6 +498,7 @@ def test_a_whole_table_is_corrected_with_its_amounts(stand, office, at_desk, own
         assert costs(ward) == expected
 
 
+@pytest.mark.resting
 def test_a_table_need_not_have_the_regulations_line_of_deductions(stand, office, at_desk):
     ward = under(
         stand,
@@ -506,6 +519,7 @@ def test_a_table_need_not_have_the_regulations_line_of_deductions(stand, office,
     assert (costs(ward), steps(ward, A).split()[-1]) == ([2, 2, 2, 64], "completed")
 
 
+@pytest.mark.resting
 def test_one_cut_is_shared_by_the_prices_of_a_reprimand_and_a_reminder(stand, office, at_desk):
     prices = """tariffs = [
       { clause = "1", on = "REPRIMAND", points = "-2" },
@@ -522,6 +536,7 @@ def test_one_cut_is_shared_by_the_prices_of_a_reprimand_and_a_reminder(stand, of
     assert costs(ward) == [2, 1, 67]
 
 
+@pytest.mark.resting
 def test_a_table_without_self_scores_invents_none_and_waits_for_a_unit_left_out(ward, at_desk):
     typed_in(ward, EARLY, A)
     seen = dropped_rows(
@@ -571,6 +586,7 @@ WITH_TOTALS = {
 }  # fmt: skip
 
 
+@pytest.mark.resting
 def test_a_total_of_self_scores_without_its_lines_is_compared_in_every_layout(ward, at_desk):
     typed_in(ward, EARLY, A, B)
     clerk = at_desk(STANDING.person)
@@ -586,6 +602,7 @@ def test_a_total_of_self_scores_without_its_lines_is_compared_in_every_layout(wa
     assert (steps(ward, A), steps(ward, B)) == ("submitted", "submitted opened completed")
 
 
+@pytest.mark.resting
 def test_a_review_with_a_row_for_each_unit_and_criterion_is_recorded(ward, at_desk):
     seen = dropped_rows(
         at_desk, ("Đơn vị", "Mã tiêu chí", "Nội dung", *OWN),
@@ -599,6 +616,7 @@ def test_a_review_with_a_row_for_each_unit_and_criterion_is_recorded(ward, at_de
 
 
 @pytest.mark.parametrize("headings", [("Điểm khối chấm", "Xếp thứ"), ("Tổng điểm",)])
+@pytest.mark.resting
 def test_minutes_with_totals_only_are_recorded_without_a_criterion_or_a_reason(
     ward, at_desk, headings
 ):
@@ -643,6 +661,7 @@ def word_minutes(at_desk, *rows, prose="", more=()):
     return seen
 
 
+@pytest.mark.resting
 def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(ward, at_desk):
     other, why = UNITS[5], "Trừ 3 điểm tiêu chí 2: nộp chậm 2 báo cáo"
     typed_in(ward, EARLY, A, B, other)
@@ -670,6 +689,7 @@ def test_minutes_with_totals_and_reasons_are_one_recording_that_invents_no_line(
     assert ward.stand.journal.at(past(ward, C)[0].position).facts.reason == "Theo hồ sơ"
 
 
+@pytest.mark.resting
 def test_a_sheet_that_is_sent_back_keeps_all_that_a_table_put_into_it(ward, at_desk):
     typed_in(ward, EARLY, A)
     seen = shown(at_desk, **{A: (50, 49, 20, 20), B: (50, 48, 30, 30)})
@@ -683,6 +703,7 @@ def test_a_sheet_that_is_sent_back_keeps_all_that_a_table_put_into_it(ward, at_d
     assert [cut.reason for cut in cuts] == ["Nộp chậm", WHY["reason"]]
 
 
+@pytest.mark.resting
 def test_typed_minutes_are_one_recording_with_their_nominations(ward, at_desk):
     typed_in(ward, EARLY, A, B)
     clerk = at_desk(STANDING.person)
@@ -707,6 +728,7 @@ def test_typed_minutes_are_one_recording_with_their_nominations(ward, at_desk):
 
 
 @pytest.mark.parametrize("is_sent", [False, True])
+@pytest.mark.resting
 def test_a_figure_that_was_left_as_shown_undoes_no_change_made_meanwhile(ward, at_desk, is_sent):
     typed_in(ward, EARLY, A, B)
     clerk = at_desk(STANDING.person)
@@ -754,6 +776,7 @@ def test_only_minutes_that_the_head_did_not_enter_spare_the_deputy(ward, by):
     assert bool(head_only_changes(past(ward, A))[0]) is (by is HEAD)
 
 
+@pytest.mark.resting
 def test_minutes_ask_for_a_reason_leave_the_list_and_do_not_undo_the_council(ward, at_desk):
     typed_in(ward, EARLY, A, B)
     rows = (1, ONE, 73, 73, ""), (2, TWO, 70, 67, "Trừ 3 điểm tiêu chí 2")
@@ -772,6 +795,7 @@ def test_minutes_ask_for_a_reason_leave_the_list_and_do_not_undo_the_council(war
     assert "Sổ đã có đúng như tệp này" in seen.open(preview)
 
 
+@pytest.mark.resting
 def test_a_dissent_in_the_minutes_is_asked_about_and_goes_on_to_the_council(ward, at_desk):
     typed_in(ward, EARLY, A, B)
     says = f"{TWO} không nhất trí với điểm bị trừ, đề nghị Hội đồng xem xét."
@@ -825,6 +849,7 @@ def test_a_dissent_in_the_minutes_is_asked_about_and_goes_on_to_the_council(ward
         ("{} rút kiến nghị.", "Đơn vị này không có ý kiến khác", "rút kiến nghị"),
     ],
 )
+@pytest.mark.resting
 def test_no_disagreement_is_recorded_on_a_guess(ward, at_desk, prose, answer, told):
     typed_in(ward, EARLY, A)
     seen = word_minutes(at_desk, (1, ONE, 70, 70, ""), prose=prose.format(ONE))
@@ -835,6 +860,7 @@ def test_no_disagreement_is_recorded_on_a_guess(ward, at_desk, prose, answer, to
     assert not ward.stand.journal.streams(Dispute.stream_prefix(SEASON))
 
 
+@pytest.mark.resting
 def test_two_columns_of_reasons_are_a_question(ward, at_desk):
     typed_in(ward, EARLY, A)
     row = 1, ONE, 70, 67, "Họp lần 2", "Trừ ở tiêu chí 2"
@@ -848,6 +874,7 @@ def test_two_columns_of_reasons_are_a_question(ward, at_desk):
 @pytest.mark.parametrize(
     ("by", "cited"), [("văn bản này", "Biên bản số 01/BB-KTH"), ("bảng của đơn vị", "Báo cáo số 7")]
 )
+@pytest.mark.resting
 def test_a_mended_self_score_cites_the_paper_that_has_its_figure(ward, at_desk, by, cited):
     lines = [{"unit": A, **line} for line in points("50", "20")]
     own = {"printed": "Báo cáo số 7/BC ngày 16/11/2026", "date": EARLY}
@@ -871,6 +898,7 @@ def test_adjustments_take_the_day_of_the_minutes_but_not_that_of_evidence(kind, 
     assert with_paper_day("cluster.adjust", body).on == day
 
 
+@pytest.mark.resting
 def test_criteria_get_the_regulations_line_which_no_later_table_needs(stand, office, at_desk):
     under(stand, RULES + 'tariffs = [{ clause = "1", on = "REPRIMAND", points = "-2" }]', None)
     book = workbook(("TT", "Nội dung", "Điểm tối đa"), (1, "Tiêu chí 1", 60), (2, "Tiêu chí 2", 40))
@@ -886,6 +914,7 @@ def test_criteria_get_the_regulations_line_which_no_later_table_needs(stand, off
 
 
 @pytest.mark.parametrize("rest", [{}, {"con_lai": NO}])
+@pytest.mark.resting
 def test_minutes_of_the_changed_lines_agree_whole_cards(stand, at_desk, rest):
     ward = under(stand, RULES + "scoring = { at_conference = true }", HUNDRED)
     typed_in(ward, EARLY, A, B, C)
@@ -908,6 +937,7 @@ def test_minutes_of_the_changed_lines_agree_whole_cards(stand, at_desk, rest):
     assert (held.facts.kind, held.stream) == ("YEAREND", past(ward, C)[-1].facts.meeting)
 
 
+@pytest.mark.resting
 def test_a_note_with_only_a_number_and_an_amount_is_tied_to_its_late_paper(stand, office, at_desk):
     ward = penalised(stand)
     record(noted(at_desk, -4, "Trừ 4 điểm theo văn bản 471/VP"), MINUTES)
@@ -919,6 +949,7 @@ def test_a_note_with_only_a_number_and_an_amount_is_tied_to_its_late_paper(stand
     assert costs(ward) == [None, None, 4, 66]
 
 
+@pytest.mark.resting
 def test_a_note_that_places_a_paper_on_the_penalty_line_applies_it_there(stand, office, at_desk):
     ward = penalised(stand, "-5")
     why = "Trễ hạn, trừ 3 điểm (văn bản 305/VP đã trừ ở mục 3)"
@@ -928,6 +959,7 @@ def test_a_note_that_places_a_paper_on_the_penalty_line_applies_it_there(stand, 
     assert costs(ward) == [5, None, 62]
 
 
+@pytest.mark.resting
 def test_leaving_out_the_first_paper_of_a_cell_gives_back_its_amount(stand, office, at_desk):
     ward = penalised(stand)
     record(noted(at_desk, -7, BOTH), MINUTES)
@@ -971,6 +1003,7 @@ def test_minutes_without_a_table_record_their_chair_and_nominees(ward, at_desk):
     assert "a.docx" not in seen.open("/")
 
 
+@pytest.mark.resting
 def test_minutes_whose_sentences_give_points_do_not_confirm_those_of_the_ledger(ward, at_desk):
     typed_in(ward, EARLY, A, B)
     _, seen = dropped_paper(at_desk, minutes_in_prose(f"Phường {A} còn 55 điểm."))
@@ -979,6 +1012,7 @@ def test_minutes_whose_sentences_give_points_do_not_confirm_those_of_the_ledger(
     assert "lấy theo sổ" not in page
 
 
+@pytest.mark.resting
 def test_a_self_score_in_prose_is_typed_with_its_file(ward, at_desk):
     report = papers_in_prose.paper(
         "7/BC", "BÁO CÁO", "Kết quả phong trào năm 2026", "Tiêu chí 1: 40/60 điểm.",

@@ -1,5 +1,7 @@
 """The fact that a criterion rewards: from an office's table, through the form, to the card."""
 
+import pytest
+
 from tests.acts.conftest import HEAD, A, member
 from tests.desk.test_office_files import into_form, load, workbook
 from tests.desk.test_recording import confirm
@@ -12,6 +14,7 @@ PRINTED = (
 )
 
 
+@pytest.mark.resting
 def test_the_fact_is_read_from_a_table_kept_by_the_form_and_shown_on_the_card(office, at_desk):
     head, hat = at_desk(HEAD.person), f"{HEAD.body}:HEAD"
     place = {"season": "2024", "cluster": "C1", "group": "CHUNG"}

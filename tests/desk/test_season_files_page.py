@@ -57,6 +57,7 @@ def test_files_are_seen_recorded_and_known_the_next_time(clerk, directory):
     assert clerk.recorded == head
 
 
+@pytest.mark.resting
 def test_all_errors_are_shown_at_once_and_nothing_is_recorded(clerk, directory):
     (directory / "leaders.csv").unlink()
     scores = directory / "self_scores.csv"
@@ -73,6 +74,7 @@ def test_all_errors_are_shown_at_once_and_nothing_is_recorded(clerk, directory):
     assert any("I.99" in note for note in notes)
 
 
+@pytest.mark.resting
 def test_a_page_that_shows_something_else_by_now_records_nothing(clerk, directory):
     page = load(clerk, directory)
     head = clerk.recorded

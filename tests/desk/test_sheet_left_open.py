@@ -11,6 +11,7 @@ __all__ = ["address", "app", "browser", "office", "open_page"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
+@pytest.mark.resting
 def test_a_figure_stays_beside_the_name_at_which_it_was_typed(office, open_page):
     page = open_page(person=member("PX05").person, scripts=True)
     page.goto("/desk/PX05:MEMBER/seasons/2024/units/PX05/self-score")

@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from tests.acts.conftest import HEAD_UNIT, STANDING, UNITS, A
 from tests.desk.test_entering import DESK, chosen, links
 from tests.desk.test_office_files import PRINTED, as_written, into_form, load, workbook
@@ -11,6 +13,7 @@ from tests.desk.test_recording import confirm
 WORK = f"{DESK}/seasons/2024/work"
 
 
+@pytest.mark.resting
 def test_the_page_of_a_file_asks_for_its_paper_and_day(office, at_desk):
     clerk, book = at_desk(STANDING.person), workbook(*PRINTED, sheet=A)
     hat = DESK.removeprefix("/desk/")

@@ -5,6 +5,7 @@ from datetime import UTC, datetime
 from hashlib import sha256
 from io import BytesIO
 
+import pytest
 from docx import Document
 
 from ledger.demo.authority import new_key_holder
@@ -31,6 +32,7 @@ def checked(clerk, file, **typed):
     return clerk.send(f"{DESK}/acts/unit.register", files=files, **NEW, **typed)
 
 
+@pytest.mark.resting
 def test_a_blank_line_is_read_from_the_file_shown_and_recorded(office, at_desk):
     clerk = at_desk(STANDING.person)
     clerk.ledger.certificates.add(authority().items, ADMIN.person)
@@ -42,6 +44,7 @@ def test_a_blank_line_is_read_from_the_file_shown_and_recorded(office, at_desk):
     assert (document.printed, document.number, document.symbol) == (LINE, "12", "QĐ-UBND")
 
 
+@pytest.mark.resting
 def test_what_was_typed_counts_and_faults_are_told_beforehand(office, at_desk):
     clerk = at_desk(STANDING.person)
     page = checked(clerk, saved_anew(sign()), **{"document.printed": "Quyết định số 21/QĐ-UBND"})

@@ -110,6 +110,7 @@ def block(stand, at_desk, rules):
     return ward
 
 
+@pytest.mark.resting
 def test_a_review_by_group_minutes_in_prose_and_a_ruling_need_no_answer(stand, office, at_desk):
     ward = block(stand, at_desk, RULES)
     for number in (13, 14):
@@ -172,6 +173,7 @@ def by_group(ward, *figures, **answers):
     return {code: str(points) for code, points in card.moved.items() if points}
 
 
+@pytest.mark.resting
 def test_groups_that_do_not_add_up_are_doubted_and_a_mended_table_corrects_them(
     stand, office, at_desk
 ):
@@ -311,6 +313,7 @@ def text_of(response):
     return main.text.replace(stored, "")
 
 
+@pytest.mark.resting
 def test_every_place_names_the_difference_in_words_and_adds_up(stand, office, at_desk, thidua):
     ward = block(stand, at_desk, RULES)
     since = stand.ledger.journal.head()[0]
@@ -380,6 +383,7 @@ def card_rows(at_desk):
     }
 
 
+@pytest.mark.resting
 def test_the_card_shows_the_stated_figures_and_none_that_nobody_gave(stand, office, at_desk):
     ward = block(stand, at_desk, RULES)
     by_group(ward, 22, 27.5, 14.5, 14, 9, 2, 89)
@@ -395,6 +399,7 @@ def test_the_card_shows_the_stated_figures_and_none_that_nobody_gave(stand, offi
     assert rows["Phần chênh của tổng điểm, chưa chia theo tiêu chí"][1] == "+1,50"
 
 
+@pytest.mark.resting
 def test_the_summary_speaks_once_of_the_groups_differences(stand, office, at_desk):
     record(block(stand, at_desk, RULES), 13)
     summary = at_desk(STANDING.person).client.get(
@@ -403,6 +408,7 @@ def test_the_summary_speaks_once_of_the_groups_differences(stand, office, at_des
     assert text_of(summary).count("đã tính trong") == 1
 
 
+@pytest.mark.resting
 def test_a_deduction_without_a_note_is_preset_for_the_waiting_letter(stand, office, at_desk):
     ward = block(stand, at_desk, RULES)
     card = stand.ledger.state(Scorecard, SEASON, "MOI")
@@ -433,6 +439,7 @@ def test_a_deduction_without_a_note_is_preset_for_the_waiting_letter(stand, offi
     assert "Trừ điểm theo Công văn số 377/UBND-VHXH" in reasons
 
 
+@pytest.mark.resting
 def test_the_start_page_names_a_disputed_deduction_in_words(stand, office, at_desk):
     ward = block(stand, at_desk, RULES)
     record(ward, 13)

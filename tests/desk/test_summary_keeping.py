@@ -113,6 +113,7 @@ def mend(clerk: Keeper, table: str) -> str:
     return clerk.enter({"keep-mistake": "Gõ nhầm"})
 
 
+@pytest.mark.resting
 def test_a_summary_becomes_a_season_once_its_sum_is_settled(clerk, stand, tmp_path):
     head = clerk.recorded
     clerk.check(S02.name, S02.read_bytes())
@@ -174,6 +175,7 @@ def test_a_summary_becomes_a_season_once_its_sum_is_settled(clerk, stand, tmp_pa
     assert check_bundle(bundle(clerk.ledger, made), VerifierInput(log.policy.encode())).code == 0
 
 
+@pytest.mark.resting
 def test_groups_become_criteria_and_without_heads_the_standing_body_reviews(clerk):
     clerk.keep(GROUPS)
     assert {"cluster-0", "headless"} <= clerk.asked
@@ -193,6 +195,7 @@ def test_groups_become_criteria_and_without_heads_the_standing_body_reviews(cler
         assert {day for _, day, _ in clerk.steps()} == {"16/11", "25/11"}
 
 
+@pytest.mark.resting
 def test_a_later_version_is_an_adjustment_or_a_correction_as_the_clerk_says(clerk):
     first_version(clerk)
     untouched, first = clerk.card("TRUONG-SON-CA").version, clerk.steps()
@@ -310,6 +313,7 @@ def test_totals_are_not_spread_over_the_criteria_of_a_season_and_only_the_clerk_
     keep(member("PX01").person, "940", 403)
 
 
+@pytest.mark.resting
 def test_what_cannot_be_kept_truly_is_refused_or_left_out(clerk):
     head, title = clerk.recorded, "BẢNG TỔNG HỢP NĂM 2026\n"
     clerk.keep(TOTALS.format(96, 93))

@@ -2,6 +2,8 @@
 
 from datetime import date
 
+import pytest
+
 from ledger.questions.working_year.calendar import calendar
 from tests.acts.conftest import COUNCIL, HEAD, OFFICE, STANDING, A
 from tests.acts.test_disputes import escalated
@@ -94,6 +96,7 @@ def test_a_season_that_has_begun_is_opened_as_of_its_first_day(at_desk):
     assert days == ["01/09/2024", "", ""]
 
 
+@pytest.mark.resting
 def test_what_a_file_filled_is_mended_on_the_page_of_the_file(at_desk):
     clerk = at_desk(OFFICE.person)
     rows = ("Số, ký hiệu", "Ngày", "Trích yếu", "Đơn vị"), ("45/VP", "21/05/2024", "Phê bình", A)

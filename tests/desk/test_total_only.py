@@ -70,6 +70,7 @@ def verification(at_desk, *rows):
 
 
 @pytest.mark.parametrize(("total", "rank"), [(80, 1), (68, 2)])
+@pytest.mark.resting
 def test_a_total_goes_from_the_minutes_to_a_rank_and_a_bundle(
     office, at_desk, tmp_path, total, rank
 ):
@@ -126,6 +127,7 @@ def test_a_total_goes_from_the_minutes_to_a_rank_and_a_bundle(
     assert findings.code == 0, findings.text()
 
 
+@pytest.mark.resting
 def test_the_total_is_corrected_and_lines_that_come_later_replace_it(office, at_desk):
     ward, seen = agreed(office.stand, at_desk)
     seen.open(f"/events/{card(ward, B).submitted_at}/correction?points.{TOTAL_LINE}=81&reason=Nhầm")
@@ -147,6 +149,7 @@ def test_the_total_is_corrected_and_lines_that_come_later_replace_it(office, at_
     assert card(ward, B).figures(Layer.COUNCIL) == {"1": 51, "2": 30}
 
 
+@pytest.mark.resting
 def test_a_grade_that_allows_no_zero_is_not_given_on_a_total(office, at_desk, tmp_path):
     log = Log(office.stand, tmp_path / "log")
     rules = RULES.replace("by_place = true, places = 1", 'needs = ["TOT"]') + GRADES

@@ -86,6 +86,7 @@ class Counted:
         return self.page.inner_text("main")
 
 
+@pytest.mark.resting
 def test_twelve_units_take_a_head_fifteen_clicks_to_the_notice_and_the_deputy_two(
     open_page, office
 ):

@@ -275,6 +275,7 @@ def test_earlier_years_are_recorded_from_one_table(office, at_desk):
     assert "không phải ghi lại" in load(clerk, HAT, ACT, workbook(*rows)).main.text
 
 
+@pytest.mark.resting
 def test_a_title_that_persons_have_too_is_a_collectives_or_is_asked_about(at_desk):
     clerk, names = at_desk(STANDING.person), (f"Phường {A}", "Kiều Văn Mẫu")
     rows = [(name, 2022, "Lao động tiên tiến", None, PRINTED) for name in names]

@@ -181,6 +181,7 @@ def test_a_verification_is_a_strong_signal_where_the_standing_body_competes(ward
     assert (first.strength, raised.position in first.positions) == ("STRONG", True)
 
 
+@pytest.mark.resting
 def test_a_table_of_totals_changes_the_total_and_is_corrected_in_place(ward, at_desk):
     paper = {"code": "V1", "document": {"printed": "Công văn số 4/VP", "date": "2026-08-03"}}
     ward.put(
@@ -208,6 +209,7 @@ def test_a_table_of_totals_changes_the_total_and_is_corrected_in_place(ward, at_
         assert card(ward, A).past[-2].facts.by_standing_body
 
 
+@pytest.mark.resting
 def test_a_table_of_lines_needs_no_question_and_leaves_what_the_council_decided(ward, at_desk):
     by_council(ward, C)
     seen = dropped(
@@ -301,6 +303,7 @@ def test_a_report_without_a_table_leads_to_the_form():
     assert summarise_file(open_sheets("a.xlsx", book), "").manual_act == VERIFY
 
 
+@pytest.mark.resting
 def test_a_report_on_two_blocks_gives_each_line_its_own_criteria_and_letter(postgres, template):
     with standing(postgres, template) as stand:
         tan_khe.found(stand, without_line="THON")
@@ -375,6 +378,7 @@ def test_the_head_of_a_block_is_called_so_on_a_card(stand, office, at_desk):
     assert ("khối trưởng" in page.text.lower(), "cụm trưởng" in page.text.lower()) == (True, False)
 
 
+@pytest.mark.resting
 def test_a_table_of_totals_shows_its_rows_and_can_be_the_councils(ward, at_desk):
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78), (2, f"Phường {B}", 80, 80))
     assert "đọc 2 dòng" in seen.page.main.text
@@ -405,6 +409,7 @@ def test_totals_of_another_year_are_asked_about(ward, at_desk):
 
 
 @pytest.mark.parametrize(("answer", "applied"), [(None, ["V14"]), (NO, [])])
+@pytest.mark.resting
 def test_a_reason_that_cites_a_reprimand_proposes_it(ward, at_desk, answer, applied):
     papers = [
         {"code": f"V{n}", "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-03"}}
@@ -422,6 +427,7 @@ def test_a_reason_that_cites_a_reprimand_proposes_it(ward, at_desk, answer, appl
 
 
 @pytest.mark.parametrize("total", [72, 73, 75, 80])
+@pytest.mark.rotates
 def test_each_paper_of_a_reason_costs_its_amount_and_a_raise_returns_one(ward, at_desk, total):
     papers = [
         {"code": f"V{n}", "document": {"printed": f"Công văn số {n}/VP", "date": "2026-08-03"}}
@@ -456,6 +462,7 @@ def test_each_paper_of_a_reason_costs_its_amount_and_a_raise_returns_one(ward, a
     ("number", "answer", "state"),
     [("14", None, "APPLIED"), ("14", NO, "UNAPPLIED"), ("4", None, "UNAPPLIED")],
 )
+@pytest.mark.resting
 def test_a_number_ties_a_reprimand_that_is_recorded_later(ward, at_desk, number, answer, state):
     reason = "Trừ 2 điểm tiêu chí 2: bị phê bình tại Công văn số 14/VP ngày 3/8/2026"
     seen = dropped(at_desk, TOTALS, (1, f"Phường {A}", 80, 78, reason))

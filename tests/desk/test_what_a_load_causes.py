@@ -11,7 +11,7 @@ from tests.desk import test_season_files_page as loading
 clerk, directory = loading.clerk, loading.directory
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_the_findings_that_a_load_of_files_will_cause_are_shown_before_it(clerk, directory):
     page = loading.load(clerk, directory)
     shown = page.main.one("section", **{"aria-labelledby": "caused"}).all("li")

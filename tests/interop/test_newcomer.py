@@ -128,10 +128,7 @@ def test_the_python_of_the_page_runs_and_records_once_when_run_twice(
     act, state, projection = blocks("docs/python.md", "python")
     with server.database(postgres) as team:
         head = int(run(sys.executable, "-c", projection, TEAM_URL=team))
-        assert (
-            run(PYTHON, "-c", act * 2).splitlines()
-            == ["p-pc 63.50 60.00", "860.50", "0"] * 2
-        )
+        assert run(PYTHON, "-c", act * 2).splitlines() == ["p-pc 63.50 60.00", "860.50", "0"] * 2
         assert int(run(PYTHON, "-c", projection, TEAM_URL=team)) == head + 2
     assert run(PYTHON, "-c", state).split() == ["SUBMITTED", "AGREED"]
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)

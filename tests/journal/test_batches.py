@@ -74,6 +74,7 @@ def test_batches_are_bounded_and_a_filter_advances_over_other_events(stand, team
         view.track(cursor, name, Bookmark(8))
 
 
+@pytest.mark.resting
 def test_runners_at_once_take_turns_and_none_fails(stand, team):
     failures = []
     one, other, third = (team.runner(stand.ledger, size=2, failed=failures.append) for _ in "123")

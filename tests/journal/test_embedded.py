@@ -134,6 +134,7 @@ def test_a_new_cluster_is_in_utf8_with_checksums_and_folds_vietnamese_letters(di
 
 
 @started_before
+@pytest.mark.resting
 def test_nobody_else_may_enter_the_socket_directory_and_it_goes_with_the_server(directory):
     with embedded(directory, fsync=False):
         sockets = Path((directory / "socket").read_text())
@@ -153,6 +154,7 @@ def test_nothing_is_served_to_a_network(directory):
     ]
 
 
+@pytest.mark.resting
 def test_a_deep_path_and_one_with_spaces_and_letters_is_no_error(directory):
     deep = directory.joinpath(*["thư mục rất sâu của văn phòng"] * 8)
     with embedded(deep, fsync=False) as conninfo:
@@ -237,6 +239,7 @@ def test_a_zombie_under_the_stale_pid_is_not_taken_for_a_server(directory):
             write_rows(conninfo, 1)
 
 
+@pytest.mark.resting
 def test_another_clusters_postgres_under_the_stale_pid_is_left_running(directory):
     with embedded(directory / "other", fsync=False) as other:
         leave_a_stale_pid_file(with_cluster(directory / "this"), server_of(directory / "other").pid)
@@ -355,6 +358,7 @@ def test_data_of_another_major_version_is_refused_by_name(directory):
         pass
 
 
+@pytest.mark.resting
 def test_a_server_that_does_not_start_says_why_in_its_own_words(directory):
     with (
         pytest.raises(ServerUnavailable, match=r"không khởi động được PostgreSQL(.|\n)*nonsense"),
@@ -393,6 +397,7 @@ def test_as_root_the_server_runs_as_another_account_and_no_directory_above_is_to
 
 
 @as_root
+@pytest.mark.resting
 def test_programs_that_the_account_cannot_read_are_copied_for_it(directory):
     shipped = Programs.locate(None, None, copies=directory).folder
     package = shipped.parent.parent
@@ -421,6 +426,7 @@ def test_a_directory_that_the_account_cannot_reach_is_named(directory):
 
 
 @as_root
+@pytest.mark.resting
 def test_an_ordinary_user_needs_no_root(directory):
     nobody = pwd.getpwnam("nobody")
     python = next(
@@ -468,6 +474,7 @@ def _may_run(python: str, uid: int) -> bool:
     return said.stdout.strip() == str(sys.version_info[:2])
 
 
+@pytest.mark.resting
 def test_eight_processes_racing_for_a_new_directory_share_one_server(directory):
     with contextlib.ExitStack() as stack:
         racers = [stack.enter_context(user_of(directory)) for _ in range(8)]

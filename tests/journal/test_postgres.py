@@ -32,6 +32,7 @@ def test_a_given_address_is_used_and_nothing_is_embedded(running, tmp_path):
     assert not (tmp_path / "data").exists()
 
 
+@pytest.mark.resting
 def test_without_an_address_the_embedded_server_is_used():
     directory = Path(tempfile.mkdtemp(prefix="thidua-test-", dir=server.place()))
     with database(None, directory) as address, psycopg.connect(address) as connection:

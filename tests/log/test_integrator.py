@@ -33,6 +33,7 @@ def integrated(logged, **more):
         return integrator.catch_up()
 
 
+@pytest.mark.resting
 def test_what_is_recorded_is_integrated_bit_by_bit_or_at_once(logged):
     assert integrated(logged) == 0
     for many in (1, 254, 1, 1, 300):
@@ -55,6 +56,7 @@ def test_the_root_is_known_between_integration_and_the_next_checkpoint(logged):
     assert log_root(ledger, head) == before == logged.view.published().checkpoint.root
 
 
+@pytest.mark.resting
 def test_many_waiting_are_checked_by_several_processes(logged, monkeypatch):
     monkeypatch.setattr("ledger.log.integrator.PARALLEL_THRESHOLD", 100)
     monkeypatch.setattr("ledger.log.integrator.BATCH_SIZE", RUN)

@@ -26,6 +26,7 @@ def grant(client, number):
     return client.post(f"/v1/persons/p-{number}/roles", json=body, headers=headers)
 
 
+@pytest.mark.resting
 def test_writers_get_503_and_reads_go_on_however_many_writers_wait(settings, tmp_path):  # noqa: F811
     owner, writers = settings["DATABASE_URL"], 70
     with (

@@ -248,6 +248,7 @@ def enter_year(clerk: Clerk) -> None:
         step(clerk)
 
 
+@pytest.mark.resting
 def test_one_clerk_enters_a_year_from_papers_and_every_record_is_true(clerk):
     enter_year(clerk)
     print("Clicks:", clerk.clicks)  # noqa: T201 — shown with -s

@@ -66,7 +66,7 @@ def test_each_command_is_found_without_loading_all():
         assert names < commands.keys(), name
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_a_group_has_the_command_that_another_module_adds():
     assert "appoint-admin" in loaded("role", "--help")[0]
 

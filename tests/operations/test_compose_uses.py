@@ -71,7 +71,7 @@ def database(folder, port, given):
 
 
 @pytest.mark.parametrize("use", USES)
-@pytest.mark.rotates
+@pytest.mark.rotates(only_pinned=True)
 def test_compose_accepts_the_use_and_the_service_starts_with_what_it_yields(folder, use):
     text, port, postgres = re.sub(r"`.*?`", "", USES[use]), free_port(), free_port()
     variables = ["POSTGRES_PASSWORD='m@t/kh:au %'", *re.findall(r"THIDUA_\w+=\S+", text)]

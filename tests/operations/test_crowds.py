@@ -47,6 +47,7 @@ def test_three_hundred_idle_connections_leave_room_for_who_asks_and_one_line(sta
         assert "sự cố, quá nhiều kết nối: đã đủ" in line
 
 
+@pytest.mark.resting
 def test_whoever_sends_slowly_or_nothing_or_does_not_read_is_not_waited_for(stand, tmp_path):
     where = {"DATABASE_URL": stand.owner, "THIDUA_APP_URL": stand.service}
     with running(tmp_path, program=IMPATIENT + PROGRAM, **where) as service, ExitStack() as opened:

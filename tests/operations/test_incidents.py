@@ -61,6 +61,7 @@ def served(stand, data, **more):
         yield service, client
 
 
+@pytest.mark.resting
 def test_a_database_that_is_away_is_one_line_with_its_cause_and_one_when_it_is_back(
     stand, tmp_path
 ):
@@ -149,6 +150,7 @@ def test_a_password_that_no_longer_fits_is_told_without_any_password(own):
         assert secret not in said
 
 
+@pytest.mark.resting
 def test_a_wrong_password_names_its_cure_and_of_the_owner_s_is_no_reason_to_start_again(own):
     """The service's own role, whose password the program keeps; then the owner's in DATABASE_URL."""
     with founded(own) as (server, owner):
@@ -221,6 +223,7 @@ def fill(directory):
                 continue
 
 
+@pytest.mark.resting
 def test_a_full_disk_of_the_service_is_named_and_writing_goes_on_once_there_is_room(stand, own):
     found(stand.owner)
     with disk(own / "dia", "6m") as small, served(stand, small) as (service, client):
@@ -242,6 +245,7 @@ def test_a_full_disk_of_the_service_is_named_and_writing_goes_on_once_there_is_r
         assert grant(service, client, "p-sau").status_code == 201
 
 
+@pytest.mark.resting
 def test_a_full_disk_of_postgresql_is_named_until_there_is_room_again(own):
     with disk(own / "dia", "300m") as small, founded(small) as (_, owner):
         where = {"DATABASE_URL": owner, "THIDUA_APP_URL": make_conninfo(owner, user="thidua_app")}
@@ -339,6 +343,7 @@ def locks_events(owner):
     return True
 
 
+@pytest.mark.resting
 def test_the_process_says_that_it_lives_while_every_thread_waits_for_the_database(stand, tmp_path):
     found(stand.owner)
     with (

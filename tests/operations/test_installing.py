@@ -132,7 +132,7 @@ def _read(terminal: int) -> str:
     return os.read(terminal, 4096).decode(errors="replace")
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_a_module_that_an_earlier_build_left_behind_is_not_installed(tmp_path):
     source = tmp_path / "source"
     source.mkdir()
@@ -190,7 +190,7 @@ def clone(tmp_path):
     return clone
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_setup_says_that_the_index_is_silent_without_waiting_for_pips_retries(clone):
     shutil.copy(CLONE / "requirements/uv.txt", clone / "requirements")
     with socket.create_server(("127.0.0.1", 0)) as silent:
@@ -215,7 +215,7 @@ def test_setup_says_that_the_index_is_silent_without_waiting_for_pips_retries(cl
     assert f"http://{address} has not answered" in said
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_setup_gives_uv_the_index_that_pip_is_configured_with(clone, tmp_path):
     index = tmp_path.as_uri()
     (tmp_path / "pip.conf").write_text(f"[global]\nindex-url = {index}\n")
@@ -232,7 +232,7 @@ def test_setup_gives_uv_the_index_that_pip_is_configured_with(clone, tmp_path):
     assert f"uv asks {index}" in again.stderr.decode()
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_setup_begins_anew_when_python_no_longer_finds_its_packages(clone):
     with_setuptools = os.environ | {"PYTHONPATH": sysconfig.get_path("purelib")}
 

@@ -53,6 +53,7 @@ def papers_waiting(settings):
         yield lambda: owner.execute(waiting).rowcount
 
 
+@pytest.mark.resting
 def test_heavy_work_waits_in_a_bounded_queue_and_keeps_nobody_else_waiting(web, settings, tmp_path):  # noqa: F811
     web.submitted()
     room, beyond = FILES.at_once + FILES.max_waiting, 3
@@ -75,6 +76,7 @@ def test_heavy_work_waits_in_a_bounded_queue_and_keeps_nobody_else_waiting(web, 
         assert client.get(address).status_code == 200
 
 
+@pytest.mark.resting
 def test_a_request_that_never_ends_does_not_keep_the_service_from_ending(settings, tmp_path):
     with (
         running(tmp_path, **settings) as service,
@@ -112,6 +114,7 @@ def test_a_worker_that_hangs_is_replaced_and_does_not_keep_the_service_from_endi
     assert not command(hung) + command(second)
 
 
+@pytest.mark.resting
 def test_systemd_gets_signs_of_life_if_it_asks_for_them(settings, tmp_path):
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
         systemd.bind(str(tmp_path / "n"))
@@ -143,7 +146,7 @@ def floods(route):
 
 
 @pytest.mark.parametrize("part", range(6))
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_no_route_takes_much_memory_or_fails_whatever_it_is_sent(web, settings, tmp_path, part):  # noqa: F811
     def capped():
         resource.setrlimit(resource.RLIMIT_DATA, (1500 * MEGABYTE,) * 2)

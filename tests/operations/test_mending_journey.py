@@ -105,6 +105,7 @@ def a_misspelt_name(clerk: Official) -> None:
     assert ("Hoa Sữa" in shown, "Hoa Sim" in shown) == (True, False)
 
 
+@pytest.mark.resting
 def test_a_clerk_mends_an_upload_a_figure_a_duplicate_and_a_name(browser, printed_address):
     clerk = Official(browser, printed_address)
     found_office(clerk)

@@ -369,6 +369,7 @@ def sign_proposal(clerk: Official) -> None:
 
 
 @pytest.mark.parametrize("printed_address", [2], ids=["two workers"], indirect=True)
+@pytest.mark.resting
 def test_from_one_command_to_a_signed_proposal_and_into_the_next_year(browser, printed_address):
     clerk = Official(browser, printed_address)
     found_office(clerk)

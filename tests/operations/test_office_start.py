@@ -47,6 +47,7 @@ def status(service: Running, path: str) -> int:
         connection.close()
 
 
+@pytest.mark.resting
 def test_every_process_serves_the_offices_ledger(data, monkeypatch):
     monkeypatch.setenv("THIDUA_WORKERS", "2")
     program = (
@@ -91,6 +92,7 @@ def test_the_administrator_backs_up_on_a_page_and_commands_find_the_office(data,
 
 
 @pytest.mark.parametrize("settings", [{}, {"THIDUA_ISSUER": "demo", "THIDUA_DEMO": "1"}])
+@pytest.mark.resting
 def test_the_demo_is_not_loaded_beside_keys_that_somebody_brought(data, settings):
     Keyring(data / "keys").make()
     with running(data, program=PROGRAM.format(["serve"]), THIDUA_APP_KEY="", **settings) as service:
@@ -98,6 +100,7 @@ def test_the_demo_is_not_loaded_beside_keys_that_somebody_brought(data, settings
         assert service.lines("Không nạp mùa mẫu")
 
 
+@pytest.mark.resting
 def test_it_prints_an_address_and_neither_takes_the_demo_nor_begins_on_one(data):
     public = "https://thidua.example.vn"
     with running(data, program=PROGRAM.format(["start"]), THIDUA_PUBLIC_URL=public) as service:

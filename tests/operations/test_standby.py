@@ -46,6 +46,7 @@ def thidua(monkeypatch, capfd, standby, tmp_path):
     return run
 
 
+@pytest.mark.resting
 def test_a_standby_is_read_and_verified(thidua):
     status, said = thidua("events")
     assert (status, "sự kiện" in said or "HDTDKT" in said) == (0, True), said
@@ -54,6 +55,7 @@ def test_a_standby_is_read_and_verified(thidua):
     assert "bảng đọc chưa được so" in said
 
 
+@pytest.mark.resting
 def test_a_service_on_a_standby_reads_and_says_that_it_cannot_record_until_it_can(
     standby, tmp_path
 ):

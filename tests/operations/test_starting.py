@@ -34,6 +34,7 @@ def started(data, program=PROGRAM, **settings):
     return done.returncode, done.stderr
 
 
+@pytest.mark.resting
 def test_a_missing_key_is_for_a_person_to_mend_and_no_reason_to_start_again(stand, tmp_path):
     where = {"DATABASE_URL": stand.owner, "THIDUA_APP_URL": stand.service, "THIDUA_APP_KEY": ""}
     status, said = started(tmp_path, **where)
@@ -139,6 +140,7 @@ api.main.believed = lambda settings: (Removed(), known(settings))[1]
     assert "_Stopped" in said  # Python says what it dropped
 
 
+@pytest.mark.resting
 def test_told_to_stop_it_ends_though_a_client_is_in_the_middle_of_a_request(stand, tmp_path):
     where = {"DATABASE_URL": stand.owner, "THIDUA_APP_URL": stand.service}
     with (

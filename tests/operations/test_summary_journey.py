@@ -14,6 +14,7 @@ __all__ = ["browser"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
+@pytest.mark.resting
 def test_faults_are_told_in_four_clicks_and_a_unit_is_explained_in_fifteen(browser):
     with started(today=date(2026, 12, 28)) as address:
         clerk = Clerk(browser, address)

@@ -197,6 +197,7 @@ def check_results(clerk: Clerk) -> None:
     assert [one["says"] for one in signals if one["strength"] == "STRONG"] == []
 
 
+@pytest.mark.resting
 def test_a_block_that_agrees_at_its_conference_is_true_to_its_papers(browser):
     with started(today=date(2026, 12, 30)) as address:
         clerk = ClerkFromTheTop(browser, address)

@@ -169,6 +169,7 @@ def check_summary(clerk: Clerk) -> None:
     assert "._" not in notes
 
 
+@pytest.mark.resting
 def test_a_year_of_villages_is_recorded_as_its_documents_state_it(browser):
     with started(today=date(2026, 12, 28)) as address:
         clerk = ClerkFromTheTop(browser, address)

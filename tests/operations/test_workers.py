@@ -121,6 +121,7 @@ def test_the_further_processes_end_with_a_killed_service(tmp_path, settings):
     assert not any(command(pid) for pid in left)
 
 
+@pytest.mark.resting
 def test_all_processes_count_together(served):
     monitor = {"Authorization": f"Bearer {SECRET}"}
     asked = 40

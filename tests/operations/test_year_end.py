@@ -89,6 +89,7 @@ def count_ballot(clerk: Clerk) -> str:
     return sign_and_record(clerk, "1")
 
 
+@pytest.mark.resting
 def test_a_session_leads_to_the_decision_and_no_act_cites_a_paper_before_it_is_signed(clerk):
     year.prepare(clerk)
     year.enter_reprimand(clerk)

@@ -183,6 +183,7 @@ def totals_of_blocks() -> dict[str, Decimal]:
     return totals
 
 
+@pytest.mark.resting
 def test_a_year_of_papers_reaches_its_decision_in_few_clicks_and_recordings(browser):
     with started(today=date(YEAR, 12, 28)) as address:
         clerk = DatingClerk(browser, address)

@@ -173,6 +173,7 @@ def test_the_day_s_link_asks_for_a_cut_and_leads_back_to_today(open_page):
     assert page.url.endswith(STANDINGS)
 
 
+@pytest.mark.resting
 def test_an_inspector_asks_narrows_sorts_and_takes_a_list_home_without_scripts(open_page):
     page = open_page()
     page.goto("/seasons/2024/findings")
@@ -205,7 +206,7 @@ def test_a_page_fits_a_telephone_and_double_size(open_page, path):
 
 
 @pytest.mark.parametrize("path", PAGES)
-@pytest.mark.rotates
+@pytest.mark.rotates(parts=18)
 def test_axe_finds_nothing_serious(open_page, path):
     for width in (1100, 320):
         page = open_page(width=width, scripts=True)
@@ -214,6 +215,7 @@ def test_axe_finds_nothing_serious(open_page, path):
         assert grave == []
 
 
+@pytest.mark.resting
 def test_the_keyboard_reaches_the_content_and_every_day_and_shows_where_it_is(open_page):
     page = open_page(scripts=True)
     page.goto(f"{CARD}?valid_on=2024-12-31")
@@ -248,6 +250,7 @@ def test_the_bar_has_two_rows_on_a_telephone_and_search_opens_in_it(open_page):
     page.wait_for_url("**/search?q=bac+son")
 
 
+@pytest.mark.resting
 def test_an_inspector_finds_a_unit_and_its_document_with_the_keyboard_alone(open_page):
     page = open_page()
     page.wait_for_load_state()

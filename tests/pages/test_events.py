@@ -47,6 +47,7 @@ def drawn(shown: DrawnValue | None) -> Iterator[str]:
             yield from drawn(one)
 
 
+@pytest.mark.resting
 def test_no_event_page_of_a_season_shows_a_raw_code_or_an_english_label(visit):
     journal, found = visit.ledger.journal, {}
     given = {code for stream in journal.streams("body/") for code in stream.split("/")[1:]}

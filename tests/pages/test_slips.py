@@ -71,6 +71,7 @@ def test_an_inspection_is_found_filled_in_wrong_corrected_and_recorded_without_s
     assert "Đã ghi vào sổ" in page.inner_text("h1")
 
 
+@pytest.mark.resting
 def test_rows_come_and_go_without_scripts_and_nothing_typed_is_lost(open_page):
     page = open_page(person=CLERK)
     page.goto(f"{DESK}/acts/reprimand.forward?new.batch=2024-12")
@@ -84,6 +85,7 @@ def test_rows_come_and_go_without_scripts_and_nothing_typed_is_lost(open_page):
     assert page.input_value("#month") == "12/2024"
 
 
+@pytest.mark.resting
 def test_with_a_script_a_draft_is_kept_while_somebody_types_and_a_new_row_gets_the_focus(open_page):
     page = open_page(person=CLERK, scripts=True)
     page.goto(f"{DESK}/acts/reprimand.forward?new.batch=2024-11")
@@ -96,6 +98,7 @@ def test_with_a_script_a_draft_is_kept_while_somebody_types_and_a_new_row_gets_t
     assert page.input_value("#month") == "11/2024"
 
 
+@pytest.mark.resting
 def test_a_file_goes_with_the_row_it_was_sent_in_and_a_draft_can_be_given_up(open_page):
     page = open_page(person=CLERK)
     page.goto(f"{DESK}/acts/reprimand.forward?new.batch=2024-10")
@@ -114,6 +117,7 @@ def test_a_file_goes_with_the_row_it_was_sent_in_and_a_draft_can_be_given_up(ope
     assert page.locator("text=Xóa bản nháp").count() == before - 1
 
 
+@pytest.mark.resting
 def test_a_wrong_file_takes_along_its_line_but_not_one_that_was_typed(open_page):
     page, line = open_page(person=CLERK, scripts=True), "[id='documents.0.document.printed']"
     page.goto(f"{DESK}/acts/reprimand.forward?new.batch=2024-09")
@@ -139,7 +143,7 @@ def test_with_a_script_acts_are_found_while_somebody_types(open_page):
 
 
 @pytest.mark.parametrize(("person", "path"), FORMS, ids=[path for _, path in FORMS])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_axe_finds_nothing_in_a_form_and_it_fits_a_telephone(open_page, person, path):
     for width in (320, 1280):
         page = open_page(width=width, scripts=True, person=person)

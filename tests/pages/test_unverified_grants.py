@@ -39,6 +39,7 @@ def agreed(office):
     return office
 
 
+@pytest.mark.resting
 def test_pages_and_the_report_say_only_that_no_verification_is_recorded(agreed, at_desk):
     clerk = at_desk(STANDING.person)
     assert STILL_OPEN.search(clerk.read(PAGES[0]).main.text)
@@ -65,6 +66,7 @@ def test_verdicts_stay_provisional_and_are_unverified_from_a_grant_until_a_verif
     assert state() == (False, False)
 
 
+@pytest.mark.resting
 def test_commands_say_only_that_no_verification_is_recorded(agreed, thidua):
     agreed.granted(A)
     for unit in UNITS[:2]:

@@ -231,7 +231,7 @@ def test_after_a_rebuild_that_was_killed_no_helper_of_it_writes_into_the_next(
     assert rows(everything) == written
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_writers_and_readers_go_on_while_everything_is_rebuilt_again_and_again(stand):
     """No reader ever sees fewer rows than before, nor a table that is not there."""
     done = threading.Event()

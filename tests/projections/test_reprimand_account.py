@@ -136,7 +136,7 @@ def walk(model, events, left, way=()):
 
 
 @pytest.mark.parametrize("first", [120, 6], ids=["high", "near-the-floor"])
-@pytest.mark.parametrize("length", [3, pytest.param(4, marks=pytest.mark.rotates)])
+@pytest.mark.parametrize("length", [3, pytest.param(4, marks=pytest.mark.resting)])
 def test_the_account_obeys_its_laws_after_every_sequence(first, length):
     leaves = {LINE: Leaf("graded", number(FULL), "SELF")}
     opened = submitted({LINE: str(first)}, leaves=leaves), ReviewOpened(submission=1)

@@ -81,6 +81,7 @@ def supposed(stand, unit, without=(), *decisions):
 # What-if
 
 
+@pytest.mark.resting
 def test_a_later_figure_stands_and_a_confirmation_does_nothing(stand):
     opened(stand, SEN)
     line = adjust(stand, SEN, "II.2", "9")
@@ -119,7 +120,7 @@ def test_a_withdrawn_reprimand_comes_back_through_a_later_total(stand, code):
     assert supposed(stand, SEN, (), {"kind": "WITHDRAW_REPRIMAND", **LETTER}) == 93
 
 
-@pytest.mark.parametrize("seed", [0, 1, *rotating(range(2, 12))])
+@pytest.mark.parametrize("seed", rotating(range(12)))
 def test_leaving_out_a_command_equals_recording_the_others(stand, seed):
     """One village gets all commands, and each other village all but one."""
     rng, (whole, *others) = Random(seed), OWN_AND_REVIEWED  # noqa: S311 — seeded

@@ -70,6 +70,7 @@ def test_the_same_deduction_without_a_reprimand_is_a_signal(commune):
     assert ("CROSSED", "THCSTK") in raised
 
 
+@pytest.mark.resting
 def test_the_tariff_is_a_signal_if_a_rival_verifies(stand):
     tan_khe.found(stand)
     tan_khe.reprimand(stand)
@@ -117,6 +118,7 @@ def test_a_meetings_figure_is_a_conflict_only_if_it_raises_the_chair(commune):
     assert (raised.after, raised.by_meeting, raised.conflict) == (50, True, "OWN_UNIT")
 
 
+@pytest.mark.resting
 def test_every_kind_of_figure_in_minutes_is_the_meetings(stand, monkeypatch):
     monkeypatch.setitem(tan_khe.BLOCKS, "TRUONG", ("Khối Trường học", "TK1"))  # it is reprimanded
     tan_khe.found(stand)
@@ -153,6 +155,7 @@ def test_every_kind_of_figure_in_minutes_is_the_meetings(stand, monkeypatch):
     ]
 
 
+@pytest.mark.resting
 def test_a_correction_of_the_criteria_gives_agreed_cards_the_line(postgres, template):
     with standing(postgres, template) as stand:
         tan_khe.found(stand, without_line="TRUONG")

@@ -90,6 +90,7 @@ def test_a_decision_against_the_places_is_told_to_both_units(postgres, template)
             answers_hold(SEASON, block, stand)
 
 
+@pytest.mark.resting
 def test_a_rival_s_raise_and_a_cut_after_which_the_unit_kept_its_place_are_named_only_conditionally(
     postgres, template
 ):

@@ -1,5 +1,7 @@
 """The minutes of a ballot, the Tờ trình and the Quyết định are recorded as their papers have it."""
 
+import pytest
+
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.working_year.calendar import findings_of_cluster
 from ledger.questions.working_year.turns import turns
@@ -36,6 +38,7 @@ def displaced(stand):
     return ward
 
 
+@pytest.mark.resting
 def test_three_dropped_papers_fill_their_forms_and_name_their_authors(stand, at_desk):  # noqa: F811
     ward, browser = displaced(stand), at_desk(STANDING.person)
     gives = "Tặng Giấy khen cho 02 tập thể:"

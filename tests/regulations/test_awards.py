@@ -178,6 +178,7 @@ def test_awards_by_place_have_their_number_and_a_title_stands_beside_them(stand,
     assert ("OVER_QUOTA", "2") in breaches(ward)[C, "CO"]
 
 
+@pytest.mark.resting
 def test_awards_of_an_earlier_regulation_are_still_shown_and_can_be_cancelled(stand, at_desk):  # noqa: F811
     ward = under(stand, BY_PLACE)
     scored(ward, {A: 950, B: 900})

@@ -28,6 +28,7 @@ class Drafter(Official):
             box.check()
 
 
+@pytest.mark.resting
 def test_a_wards_text_is_issued_and_adopted_in_few_clicks(browser, printed_address):
     clerk = Drafter(browser, printed_address)
     found_office(clerk)

@@ -74,10 +74,10 @@ def grounds(drawn):
     }
 
 
-@pytest.mark.rotates
 @pytest.mark.parametrize("other", range(3), ids=["ward", "province", "schools"])
 @settings(max_examples=200)
 @given(data=st.data())
+@pytest.mark.resting
 def test_two_programs_give_one_answer(other, data):
     which = data.draw(st.sampled_from([other, TEXTS.index(EVERY_RULE)]))
     rules, draw = from_text(TEXTS[which]), data.draw

@@ -1,5 +1,7 @@
 """Awards by place at the desk: what is filled in, what is shown beforehand, and how a tie ends."""
 
+import pytest
+
 from ledger.questions.scoring.standings import standings
 from ledger.questions.working_year.calendar import findings_of_cluster
 from tests.acts.conftest import COUNCIL, DISTRICT, HEAD, PAPER, STANDING, UNITS
@@ -119,6 +121,7 @@ threshold = "900.00"
 )
 
 
+@pytest.mark.resting
 def test_a_sole_award_is_filled_in_only_for_those_who_earn_it_and_goes_upward(stand, at_desk):  # noqa: F811
     ward, council = under(stand, ONE_AWARD), at_desk(COUNCIL.person)
     for unit, points in ((A, "380"), (B, "370"), (C, "100")):

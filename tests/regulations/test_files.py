@@ -152,7 +152,7 @@ def test_faults_of_every_kind_come_at_once_each_with_its_field():
 
 
 @pytest.mark.parametrize("text", [WARD, CAN_THO], ids=["ward", "Cần Thơ"])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_no_value_of_another_type_stops_the_check(text):
     tables = tomllib.loads(text)
     tables["clauses"] = [{"id": clause["id"]} for clause in tables["clauses"]]

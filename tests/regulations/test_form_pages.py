@@ -63,6 +63,7 @@ def test_an_uploaded_file_is_issued_byte_for_byte_and_a_damaged_one_is_refused(c
     assert clerk.client.get("/regulations/phuong-2026/file").content == OURS.encode()
 
 
+@pytest.mark.resting
 def test_going_through_every_step_changes_nothing_and_a_faulty_draft_is_not_issued(clerk):
     review = clerk.send(START, files={"file": ("a.toml", OURS.encode())})
     draft = review.response.url.path.removesuffix("/review")

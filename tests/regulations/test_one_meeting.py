@@ -46,6 +46,7 @@ def record(page):
 
 
 @pytest.mark.clause("B.II.4")
+@pytest.mark.resting
 def test_the_conference_agrees_open_cards_by_its_minutes_and_by_its_sheet(open_page, office):
     office.reviewed(A)
     page = open_page(person="q-02")

@@ -84,7 +84,7 @@ def test_the_search_would_find_each_clause_award_and_body_of_ha_dong():
     assert [text for text in (*own, "R-17", "900,00") if not OF_HA_DONG.search(text)] == []
 
 
-@pytest.mark.rotates(among="regulations")
+@pytest.mark.resting
 def test_a_whole_season_under_an_offices_own_regulation_has_nothing_of_ha_dong(stand, thidua):
     began = today()
     read = whole_season(Federation(stand, from_text(OWN_RULES), OWN_RULES), thidua)
@@ -114,7 +114,7 @@ def test_a_whole_season_under_an_offices_own_regulation_has_nothing_of_ha_dong(s
         assert "ví dụ, không phải văn bản thật" in said(where), where
 
 
-@pytest.mark.rotates(among="regulations")
+@pytest.mark.resting
 def test_a_whole_season_under_the_construction_never_says_quan(stand, thidua):
     rules = regulation("sau-2025-07")
     read = whole_season(Federation(stand, rules), thidua)

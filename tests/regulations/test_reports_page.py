@@ -21,7 +21,7 @@ NO_AWARDS = PRIZES.partition("awards = [")[0].replace(', about = ["award"]', "")
 
 
 @pytest.mark.parametrize("text", [PRIZES, NO_AWARDS], ids=["by place", "no awards"])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_the_page_and_its_files_say_the_same_from_the_first_day_on(office, stand, at_desk, text):  # noqa: F811
     office.put("scorecard.submit", member(A), lines=lines(), **office.of(A))
     ward, council = under(stand, text, HUNDRED), at_desk(COUNCIL.person)

@@ -1,5 +1,7 @@
 """A table of 100 points with limits, entered and filled in on the pages, and printed."""
 
+import pytest
+
 from ledger.exports.documents.document_builder import DocumentBuilder, PaperRequest
 from ledger.exports.documents.kinds import PaperKind
 from ledger.exports.documents.office import OfficeSettings
@@ -24,6 +26,7 @@ PRINTED = (
 )
 
 
+@pytest.mark.resting
 def test_a_printed_table_with_a_cap_is_issued_and_the_running_total_follows_it(office, at_desk):
     ward = under(office.stand, PROVINCE, None)
     head, hat = at_desk(HEAD.person), f"{HEAD.body}:HEAD"

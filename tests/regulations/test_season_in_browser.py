@@ -46,6 +46,7 @@ def record(page):
     assert page.inner_text("h1").startswith("Đã ghi vào sổ")
 
 
+@pytest.mark.resting
 def test_a_block_is_scored_and_graded_without_an_agreement(open_page, ledger):
     head = board(open_page, HEAD)
     assert "trừ bị" not in head.inner_text("body")

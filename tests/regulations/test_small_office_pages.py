@@ -28,6 +28,7 @@ awards = [
 A, AT = UNITS[0], f"/seasons/{SEASON}"
 
 
+@pytest.mark.resting
 def test_a_tie_is_said_once_and_a_claim_keeps_its_total_after_the_decision(stand, at_desk):  # noqa: F811
     ward, council = under(stand, PRIZES, HUNDRED), at_desk(COUNCIL.person)
     card = f"{AT}/units/{A}/scorecard"

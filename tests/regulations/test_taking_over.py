@@ -56,6 +56,7 @@ def clerk(at_desk, tmp_path):
     return browser
 
 
+@pytest.mark.resting
 def test_a_clerk_takes_over_what_is_published_and_later_its_correction(office, clerk, tmp_path):
     put_out(tmp_path, 1)
     regulations = clerk.ledger.regulations

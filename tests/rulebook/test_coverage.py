@@ -85,6 +85,7 @@ def test_the_page_says_what_the_ledger_does_with_an_example_and_leads_to_the_cod
     assert "test_" not in page
 
 
+@pytest.mark.slow
 def test_a_page_out_of_date_is_told_and_then_written(tmp_path, capsys):
     assert main(["--check"], root=tmp_path) == 1
     assert "docs/reference/rulebook.md" in capsys.readouterr().err

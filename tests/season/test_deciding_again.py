@@ -16,7 +16,7 @@ from tests.season.starts import Start
 OF_EACH_KIND = 6
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_each_kind_of_step_in_the_demo_is_decided_again_alike(stands):
     with stands(Start.DEMO) as stand:
         past, seen, other = PastJournal(stand.ledger), Counter(), {}

@@ -13,7 +13,6 @@ from ledger.kernel.refusals import Unknown
 from ledger.rulebook.regulation import SHIPPED
 from tests.season.verifying import shown
 from tests.season.walking import play
-from tests.seeds import rotating
 
 ACTS = 150
 
@@ -47,8 +46,8 @@ def compared(ledger):
     return cards, judged
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(2)))
+@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.resting
 def test_a_season_is_worked_out_again_alike(stands, seed):
     with stands() as stand:
         for _ in play(stand, seed, ACTS):
@@ -58,8 +57,8 @@ def test_a_season_is_worked_out_again_alike(stands, seed):
         assert judged
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(400, 440)))
+@pytest.mark.parametrize("seed", range(400, 440))
+@pytest.mark.resting
 def test_many_seasons_are_worked_out_again_alike(stands, seed):
     with stands() as stand:
         for n, _ in enumerate(play(stand, seed, ACTS)):

@@ -18,7 +18,6 @@ from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import LedgerError
 from tests.season import playing
 from tests.season.walking import play
-from tests.seeds import rotating
 
 WRONG = "KHONG-CO"
 ITS_OWN = "the code of what the act begins"
@@ -137,8 +136,8 @@ def silent(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> set[str]:
     return {field for field, accepted in tried.items() if accepted}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(40)))
+@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.resting
 def test_no_act_takes_a_code_that_names_nothing(stands, monkeypatch, seed):
     assert silent(stands, seed, monkeypatch) == set()
 

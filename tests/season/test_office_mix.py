@@ -13,7 +13,7 @@ from tests.season.world import actor
 from tests.seeds import EXCUSED
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_an_office_mostly_cuts_reprimands_and_rates(stands, record_property):
     FIRED.clear()
     with walk_on(stands, 1, Start.SHIPPED, office=True) as walk:
@@ -30,7 +30,7 @@ def test_an_office_mostly_cuts_reprimands_and_rates(stands, record_property):
     assert counts["voidings"] <= counts["acts"] / 10, counts
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_the_twin_keeps_the_amounts_of_reprimands_that_follow_a_slip(stands):
     with walk_on(stands, 1, Start.SHIPPED, office=True) as walk:
         season, mending, unit = walk.season, walk.mending, "C1-3"

@@ -18,7 +18,6 @@ from ledger.kernel.json_input import validation_errors
 from tests.season import playing
 from tests.season.test_misspelt import taken
 from tests.season.walking import play
-from tests.seeds import rotating
 
 UNREADABLE = {"không": "đọc được"}
 
@@ -82,7 +81,7 @@ def untrue(stands: Any, seed: int, monkeypatch: pytest.MonkeyPatch) -> list[Any]
     return found
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(20)))
+@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.resting
 def test_of_an_act_that_was_right_only_what_cannot_be_read_is_refused(stands, monkeypatch, seed):
     assert untrue(stands, seed, monkeypatch) == []

@@ -19,7 +19,6 @@ from tests.season.playing import set_up, step
 from tests.season.reordering import in_any_order
 from tests.season.story import HEAD, UNIT
 from tests.season.world import actor, paper
-from tests.seeds import rotating
 
 
 def revision(level, day):
@@ -63,6 +62,7 @@ def cut(points, day):
     return Put("scorecard.adjust", path, body, actor("PNV"), date(2024, 12, day))
 
 
+@pytest.mark.resting
 def test_the_law_fails_once_a_cards_late_paper_is_not_put_at_its_day(story, monkeypatch):
     story.submitted("950")
     papers = cut("940", 11), cut("930", 12), cut("935", 13)
@@ -74,8 +74,8 @@ def test_the_law_fails_once_a_cards_late_paper_is_not_put_at_its_day(story, monk
         in_any_order(*trial)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating(range(4)))
+@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.resting
 def test_ledger_and_oracle_agree_when_a_third_of_the_papers_come_late(stands, seed):
     with stands() as stand:
         history, rng = set_up(stand.ledger, seed), Random(seed)  # noqa: S311 — no secret

@@ -82,10 +82,9 @@ class Papers(Season):
         return Put("event.declare-error", {"position": target["at"]}, told, actor("HD"), self.day)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, 1, 2])
 @pytest.mark.clause("C.3-2")
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_a_paper_counts_once_and_its_withdrawal_is_answered_once(stands, seed):
     with stands() as stand:
         history = set_up(stand.ledger, seed)

@@ -14,7 +14,6 @@ from tests.season.oracle_conduct import record_of
 from tests.season.oracle_facts import Fact, counting
 from tests.season.playing import set_up, step
 from tests.season.world import actor
-from tests.seeds import rotating
 
 ACTS = 60
 
@@ -71,7 +70,8 @@ class Cases(Season):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", rotating([0, 1, 2, 23]))
+@pytest.mark.rotates(only_pinned=True)
+@pytest.mark.parametrize("seed", [0, 1, 2, 23])
 @pytest.mark.clause("B.III.1.2-5+2")
 def test_a_case_is_one_on_every_record(stands, seed):
     with stands() as stand:

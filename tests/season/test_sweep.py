@@ -156,8 +156,8 @@ def test_the_guard_allows_each_act_that_is_accepted(year):
     assert hidden == []
 
 
-@pytest.mark.rotates(only_pinned=True)
 @pytest.mark.parametrize("topic", VOIDABLE)
+@pytest.mark.resting
 def test_an_event_is_voided_and_restored(year, topic):
     """A mode that a later decision refuses is tried earlier; like voidings are checked once."""
     refused = dict.fromkeys(get_args(Along))
@@ -185,8 +185,8 @@ def test_an_event_is_voided_and_restored(year, topic):
     assert refused == {}
 
 
-@pytest.mark.rotates(only_pinned=True)
 @pytest.mark.parametrize("act", CORRECTABLE)
+@pytest.mark.resting
 def test_a_form_reopens_with_what_was_sent(year, act):
     """Of the steps that fill in the same fields, the last is taken."""
     own = (
@@ -215,8 +215,8 @@ WATCHED = {
 }
 
 
-@pytest.mark.rotates
 @pytest.mark.parametrize("page", WATCHED)
+@pytest.mark.resting
 def test_after_each_act_a_cached_page_equals_a_fresh_one(year, page):
     reader, address = WATCHED[page]
     with copied(year.postgres, year.office, FIRST_DAY) as stand:

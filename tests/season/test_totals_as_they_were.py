@@ -11,7 +11,7 @@ from tests.season.starts import Start
 from tests.season.walking import Walk
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_each_total_is_the_one_known_at_its_event(stands):
     assert any(void_figures_of_a_walk(stands, seed) for seed in range(1, 6))
 

@@ -13,8 +13,8 @@ def test_a_generated_table_is_not_misread_in_silence(seed):
     assert not verdict.failure, str(verdict)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("seeds", rotating(PARTS), ids=str)
+@pytest.mark.parametrize("seeds", PARTS, ids=str)
+@pytest.mark.resting
 def test_none_is_misread_and_nine_sound_tables_in_ten_need_no_question(seeds):
     failed = failures([*map(judged, seeds)])
     assert not failed, "\n".join(failed)

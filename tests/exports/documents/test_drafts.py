@@ -249,6 +249,7 @@ def test_a_unit_drafts_its_self_score_from_its_sheet_before_it_sends_it(office, 
     assert papers.drawing(office.stand.ledger, "2024").paper(wanted).parts == before.parts
 
 
+@pytest.mark.resting
 def test_a_signed_paper_is_compared_with_an_act_on_one_unit(heard, at_desk):
     letterheads.save(heard.stand.ledger, "HD", OfficeSettings(symbol="HĐ"), STANDING)
     council = at_desk(COUNCIL.person)
@@ -260,6 +261,7 @@ def test_a_signed_paper_is_compared_with_an_act_on_one_unit(heard, at_desk):
     assert f"{DIFFERS} «Tờ trình số 7" in council.send(other, _do="record", _paper=paper).main.text
 
 
+@pytest.mark.resting
 def test_a_paper_is_issued_without_number_and_day_and_its_act_gets_both_after_signing(
     heard, at_desk
 ):
@@ -287,6 +289,7 @@ def test_a_paper_is_issued_without_number_and_day_and_its_act_gets_both_after_si
     assert issued.document.printed == "Tờ trình số 7/TTr-HĐ ngày 25/12/2024"
 
 
+@pytest.mark.resting
 def test_a_mistyped_number_is_told_as_the_signed_papers_and_its_symbol_may_follow(heard, at_desk):
     letterheads.save(heard.stand.ledger, "HD", OfficeSettings(symbol="HĐ"), STANDING)
     council = at_desk(COUNCIL.person)

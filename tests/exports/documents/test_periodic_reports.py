@@ -137,6 +137,7 @@ def test_an_issued_report_is_the_same_on_a_later_day(office, head):
     assert sha256(made_again(ledger, issued)).hexdigest() == issued.sha256
 
 
+@pytest.mark.resting
 def test_from_the_board_to_the_form_that_names_the_signed_report(head):
     post(head, link(head.read(LIST), "Thể thức văn bản"), TYPED)
     board = head.read(f"/desk/{HEAD.body}:HEAD/seasons/2024/work")

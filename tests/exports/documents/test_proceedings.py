@@ -206,6 +206,7 @@ def test_nothing_is_drawn_of_what_was_not_voted_or_decided(ward):
     assert "Phương án không được thông qua" in said(ward, MINUTES)
 
 
+@pytest.mark.resting
 def test_each_paper_is_offered_and_comes_as_pdf_and_word(ended, at_desk):  # noqa: F811
     drawing = papers.drawing(ended.stand.ledger, SEASON)
     assert drawing.proceedings_requests() == [RULING, COUNT, MINUTES, GRADING, AWARDING, UPWARD]
@@ -238,6 +239,7 @@ def in_pdf(file: bytes) -> str:
     return "".join(page.extract_text(visitor_operand_before=blank_artifacts) for page in pages)
 
 
+@pytest.mark.resting
 def test_word_and_pdf_have_the_same_words_for_every_kind_of_paper(ended):
     ledger, typed = ended.stand.ledger, Particulars(number="01", date=date(2026, 12, 26))
     own = OfficeSettings(symbol="M", place="Mẫu", signer="Lê Văn Ký", maker="Đỗ Thị Lập")

@@ -31,7 +31,7 @@ def where(stand):
     return {"DATABASE_URL": stand.owner, "THIDUA_APP_URL": stand.service}
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_day_by_day_through_the_demo_the_tables_end_equal_to_the_feeds(stand):
     with (
         closing(open_ledger(stand.owner)) as owners,
@@ -44,7 +44,7 @@ def test_day_by_day_through_the_demo_the_tables_end_equal_to_the_feeds(stand):
     assert [name for name, rows in tables.items() if not rows] == ["complaints"]  # it has none
 
 
-@pytest.mark.slow
+@pytest.mark.resting
 def test_the_service_fills_the_tables_and_their_trouble_refuses_no_request(stand, where, tmp_path):
     ask(stand.owner, "drop schema reports cascade")  # as before an upgrade, or after a restore
     with (

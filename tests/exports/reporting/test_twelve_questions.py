@@ -173,6 +173,7 @@ def go_on(ledger):
     )  # fmt: skip
 
 
+@pytest.mark.resting
 def test_the_twelve_answers_are_those_of_the_pages(postgres, template, tmp_path):
     with (
         whole_demo(postgres, template) as ledger,

@@ -283,6 +283,7 @@ def test_a_later_list_corrects_the_names_that_the_ledger_misspelt(ledger):
     assert "không phải ghi thêm gì" in send(clerk, right)
 
 
+@pytest.mark.resting
 def test_a_list_that_still_names_a_merged_unit_is_asked_about(ledger):
     clerk = seated(ledger)
     send(clerk, GROUPS)

@@ -3,6 +3,7 @@
 from io import BytesIO
 
 import docx
+import pytest
 
 from ledger.inspection.case_files import cases, notes_and_closings
 from ledger.inspection.case_files.pinning import PinTarget, pin
@@ -15,6 +16,7 @@ from tests.inspection.case_files.test_case_pages import ONE, OTHER, favoured, ra
 SIGNALS, WAITING = "/seasons/2024/signals?kind=OWN_UNIT", "1 việc cần xem"
 
 
+@pytest.mark.resting
 def test_a_closed_signal_waits_no_more_for_those_of_the_case_until_it_comes_back(office, at_desk):
     key, raised = favoured(office)
     passed = {"criterion": "I.1", "seen": "380", "points": "381", "documents": [PAPER]}

@@ -55,7 +55,7 @@ FEW, WHOLE = 6, 200
 ROUNDS = {FEW: 0, WHOLE: 2}
 SIZES = [
     pytest.param(FEW, id="few"),
-    pytest.param(WHOLE, id="whole", marks=pytest.mark.rotates(only_pinned=True)),
+    pytest.param(WHOLE, id="whole", marks=pytest.mark.resting),
 ]
 
 
@@ -177,6 +177,7 @@ def searched(ledgers, role, many):
 
 
 @pytest.mark.parametrize("many", SIZES)
+@pytest.mark.resting
 def test_what_a_head_moves_is_on_the_page_and_nearly_always_in_the_first_ten_signals(ledgers, many):
     counts = searched(ledgers, Role.HEAD, many)
     assert counts["on the page"] == counts["found"]
@@ -184,6 +185,7 @@ def test_what_a_head_moves_is_on_the_page_and_nearly_always_in_the_first_ten_sig
 
 
 @pytest.mark.parametrize("many", SIZES)
+@pytest.mark.resting
 def test_what_the_standing_body_moves_is_on_the_page(ledgers, many):
     counts = searched(ledgers, Role.STANDING_BODY, many)
     assert counts["on the page"] == counts["found"]
@@ -204,6 +206,7 @@ def as_head(name, path, **body):
     return Put(name, path, body, (person(head), head, "HEAD"), None)
 
 
+@pytest.mark.resting
 def test_a_cut_that_the_head_voids_after_the_notice_is_seen(ledgers):
     unit = CLUSTERS["CUM-02"][4]  # its last cut took it from 901 to 896
     with ledgers(STARTS[0]) as ledger:
@@ -219,6 +222,7 @@ def test_a_cut_that_the_head_voids_after_the_notice_is_seen(ledgers):
         assert provable == [(cut.facts.before, cut.position), (cut.facts.after, cut.position)]
 
 
+@pytest.mark.resting
 def test_a_change_that_was_undone_after_the_notice_is_still_on_the_page(ledgers):
     unit = CLUSTERS["CUM-02"][4]
     with ledgers(STARTS[0]) as ledger:
@@ -237,6 +241,7 @@ def test_a_change_that_was_undone_after_the_notice_is_still_on_the_page(ledgers)
 
 
 @pytest.mark.parametrize("first", ["scorecard.return", "criteria.issue"])
+@pytest.mark.resting
 def test_a_card_sent_again_with_more_points_is_seen(ledgers, first):
     unit, columns = CLUSTERS["CUM-02"][-1], ("code", "parent", "name", "max", "type", "scored_by")
     card = {"season": SEASON, "unit": unit}
@@ -262,6 +267,7 @@ def entered(name, unit, author, day, **body):
 
 
 @pytest.mark.parametrize("start", STARTS[:2], ids=["notified", "agreed"])
+@pytest.mark.resting
 def test_a_cut_that_is_put_before_the_notice_is_seen(ledgers, start):
     with ledgers(start) as ledger:
         unit = standings(ledger, SEASON, "CUM-02").rows[0].unit
@@ -279,6 +285,7 @@ def test_a_cut_that_is_put_before_the_notice_is_seen(ledgers, start):
         assert is_at_the_top(ledger, find)
 
 
+@pytest.mark.resting
 def test_a_self_score_that_is_put_before_a_raise_does_not_hide_it(ledgers):
     head = CLUSTERS["CUM-02"][0]
     with ledgers(STARTS[0]) as ledger:
@@ -311,6 +318,7 @@ def test_a_self_score_that_is_put_before_the_lock_is_listed_though_no_points_mov
         assert (listed.event.position, listed.is_clerical) == (sent.position, False)
 
 
+@pytest.mark.resting
 def test_a_place_that_lapses_with_a_nomination_is_listed_as_routine_and_accuses_nobody(ledgers):
     with ledgers(STARTS[3]) as ledger:
         first = standings(ledger, SEASON, "CUM-02").rows[0].unit

@@ -180,6 +180,7 @@ def test_a_document_that_the_council_asked_for_does_not_override_it(year, asked,
     assert [one.over for one in listed(year)] == [(COUNCIL.body,)] * overridden
 
 
+@pytest.mark.resting
 def test_a_strong_override_is_on_the_page_of_its_unit_too(year):
     year.verified().granted().mend("cut", reason="không nộp")
     rows = unit_matters(year.ledger, "2024", [A]).rows

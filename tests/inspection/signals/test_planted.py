@@ -94,11 +94,11 @@ def share_at_the_top(signals_of, seeds, *, aimed=True):
 
 FIRST_SEED = int(os.environ.get("FIRST_SEED", "0"))
 TWENTY = range(FIRST_SEED, FIRST_SEED + 20)
-ON_REQUEST = pytest.mark.rotates(only_pinned=True)
-SEEDS = [pytest.param([1], id="single"), pytest.param(TWENTY, id="twenty", marks=ON_REQUEST)]
+SEEDS = [pytest.param([1], id="single"), pytest.param(TWENTY, id="twenty")]
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
+@pytest.mark.resting
 def test_an_honest_season_with_slips_has_on_average_less_than_half_a_strong_signal(
     signals_of, seeds
 ):
@@ -115,6 +115,7 @@ def test_so_has_one_that_a_clerk_enters_in_december_with_typos_and_out_of_order(
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
+@pytest.mark.resting
 def test_nine_in_ten_planted_cases_are_among_the_first_ten_signals(signals_of, seeds):
     assert share_at_the_top(signals_of, seeds) >= 0.9
 

@@ -92,7 +92,7 @@ def attempt(installation, name):
 
 
 @pytest.mark.parametrize("way", WAYS)
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_every_place_names_the_cause_and_is_green_after_the_repair(sound, way):
     with sound() as installation, ThreadPoolExecutor() as pool:
         names, start = installation.names, len(installation.service.said())
@@ -114,7 +114,7 @@ def test_every_place_names_the_cause_and_is_green_after_the_repair(sound, way):
         assert f"{ServicePart.HISTORY.value}:" not in installation.service.said()[start:]
 
 
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_acts_and_the_log_go_on_while_the_sessions_that_were_open_stay_frozen(sound):
     with sound() as installation, ThreadPoolExecutor() as pool:
         start = len(installation.service.said())

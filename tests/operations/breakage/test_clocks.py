@@ -36,6 +36,7 @@ def is_now(machine, event):
     return abs(datetime.fromisoformat(event["recorded_at"]) - machine.now()) < timedelta(minutes=2)
 
 
+@pytest.mark.resting
 def test_a_jump_stops_recording_until_the_clock_is_right_or_confirmed(machine):
     with machine.served():
         last = machine.witnessed_act()["position"]
@@ -74,7 +75,7 @@ def test_a_start_behind_the_last_event_waits_for_the_right_clock(machine):
 
 
 @pytest.mark.parametrize("wrong", ["year-ahead", "7h-ahead", "7h-behind"])
-@pytest.mark.rotates
+@pytest.mark.resting
 def test_one_step_brings_back_true_times_and_proofs(machine, wrong):
     """A ledger that starts under a wrong clock cannot know it, and names the day that it uses."""
     machine.set(WRONG[wrong])

@@ -1,5 +1,7 @@
 """What one place knows of a ledger's health, the others tell too."""
 
+import pytest
+
 from api.switchboard.own_host import SharedParts
 from ledger.journal.server.passwords import stored_login
 from ledger.operations.bootstrap import log_view
@@ -41,6 +43,7 @@ def test_an_incident_that_a_request_met_lasts_while_the_database_is_gone(wards):
         assert "thidua ledgers restore" in app._faults()[incident]
 
 
+@pytest.mark.resting
 def test_a_vanished_directory_is_a_fault_and_an_emptied_one_is_not(wards, tmp_path):
     with serving(wards) as (_, client):
         away = wards.directory.rename(tmp_path / "away")
@@ -62,6 +65,7 @@ def test_reports_that_stand_still_are_told_though_the_ledger_is_well(wards):
     assert needing(wards, "REPORTS_STALE") == ["an"]
 
 
+@pytest.mark.resting
 def test_an_idle_ledger_stays_open_while_its_key_is_only_in_memory(wards, tmp_path):
     found(wards, "an")
     key = wards.directory / "an/keys/app.key"
@@ -75,6 +79,7 @@ def test_an_idle_ledger_stays_open_while_its_key_is_only_in_memory(wards, tmp_pa
         until(lambda: not app.ledgers.open_names())
 
 
+@pytest.mark.resting
 def test_keys_lost_in_use_are_told_though_another_worker_failed_to_open_first(wards, monkeypatch):
     found(wards, "an")
     lost = {}

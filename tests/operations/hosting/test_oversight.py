@@ -105,6 +105,7 @@ def test_a_checkpoint_without_a_cosignature_is_not_called_confirmed():
     assert proof_line(proof) == "Sổ chưa có xác nhận độc lập"
 
 
+@pytest.mark.resting
 def test_one_command_has_all_ledgers_witnessed_and_later_ones_too(wards, thidua, tmp_path):
     file, said = tmp_path / "loi-moi", []
     thidua("--ledger", "an", "init", "p-quantri:VP")
@@ -140,6 +141,7 @@ def test_one_command_has_all_ledgers_witnessed_and_later_ones_too(wards, thidua,
     assert shown(later) == "Số liệu mới nhất chưa được chứng thực"
 
 
+@pytest.mark.resting
 def test_rows_are_in_the_shared_database_only_while_the_ledger_agrees(wards, thidua, monkeypatch):
     with server.database(wards.server) as owner:
 

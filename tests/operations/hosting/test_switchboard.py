@@ -98,6 +98,7 @@ def sessions(register: Register, name: str, condition: str = "true") -> int:
         return server.execute(asked, [register.listing(name).database]).rowcount
 
 
+@pytest.mark.resting
 def test_ledgers_are_found_by_host_as_they_come_and_go_and_idle_ones_are_closed(wards):
     with serving(wards, QUICK._replace(most_open=1)) as (app, client):
         assert [status(client, "an", "/healthz"), status(client, "cat")] == [200, 404]
@@ -130,6 +131,7 @@ def test_a_host_name_that_two_ledgers_claim_is_not_served(wards):
         assert (status(client, "an"), app.ledgers.open_names()) == (200, ["an"])
 
 
+@pytest.mark.resting
 def test_a_ledger_that_cannot_open_is_refused_told_and_tried_again(wards, tmp_path, capsys):
     found(wards, "an")
     data, database = wards.directory / "an", wards.listing("an").database
@@ -194,6 +196,7 @@ def test_a_ledger_that_hangs_under_a_flood_takes_only_its_share(wards, monkeypat
         assert sorted(request.result() for request in flood) == [200] * 12 + [503] * 8
 
 
+@pytest.mark.resting
 def test_waiting_readers_take_only_their_ledgers_share_and_keep_it_open(wards, monkeypatch):
     began, moved = threading.Semaphore(0), routes._wait_for_new_head
 
@@ -267,6 +270,7 @@ def test_at_the_limit_of_connections_an_idle_one_makes_room(postgres, monkeypatc
             assert (first.closed, second.closed) == (True, False)
 
 
+@pytest.mark.resting
 def test_closed_ledgers_sign_report_and_send_once_though_one_hangs(postgres, tmp_path):
     with (
         registered(postgres, tmp_path, "an", "binh", mail_file=tmp_path / "thu") as wards,
@@ -310,6 +314,7 @@ def test_a_ledger_whose_settings_are_unusable_stops_no_other_ledgers_log(wards):
     assert "THIDUA_TSA_ROOTS" in state_of(wards, "an").faults[0]
 
 
+@pytest.mark.resting
 def test_an_open_ledger_goes_on_in_a_successor_log_and_an_old_alarm_ends(wards):
     settings = wards.settings_of("an")
     with serving(wards, QUICK._replace(visit=0.2)) as (app, client):
@@ -354,6 +359,7 @@ def test_a_busy_ledger_is_checked_once_after_a_witness_is_appointed_and_signs_on
     assert log_view(wards.settings_of("an")).size() == events
 
 
+@pytest.mark.resting
 def test_a_ledger_that_leaves_while_a_request_finds_it_is_closed_after_that(wards):
     with serving(wards) as (app, _):
         slot, ledgers = app.ledgers.slot("an"), app.ledgers
