@@ -8,8 +8,8 @@ PYTEST := .venv/bin/pytest
 CODE   := $(wildcard ledger api bench examples)
 # 1: «make test» also verifies the whole ledger after each test, as CI does.
 VERIFY_LEDGERS ?= 0
-# What «make test» runs (tests/selection.py). «make slow» runs the rest, except the seeds and
-# variants marked «resting» (tests/seeds.py): only «make explore» and «make test-all» run those.
+# What «make test» runs (tests/selection.py). «make slow» runs the rest, except the tests
+# marked «resting» (tests/seeds.py): only «make explore» and «make test-all» run those.
 QUICK := not slow and not browser
 # «make explore»: how long it runs, and the seed of its order, walks and examples. ONLY: some tests.
 MINUTES ?= 30
@@ -59,13 +59,13 @@ check: setup ## check format, lint, types, direction of imports, dead code, vagu
 	$(PYTHON) -m ledger.docs --check
 
 # Many of these wait for a timeout. A file stays with one worker, which sets up its fixtures once.
-slow: setup ## run the slow tests (PostgreSQL, faults, tampering, seasons, browser) with a fixed part of their seeds and variants
+slow: setup ## run the slow tests (PostgreSQL, faults, tampering, seasons, browser), except the resting ones
 	$(PYTEST) -n 4 --dist loadfile --no-loadscope-reorder -m "not ($(QUICK)) and not resting" -rsfE
 
 test-all: check ## run the checks and every test, also those that «make slow» leaves out
 	PRELOAD=0 $(PYTEST) -n 3 --dist worksteal --every-act -rsfE
 
-explore: setup ## run the seeds and variants that «make slow» leaves out, in a new order, for MINUTES=30
+explore: setup ## run the resting tests, which «make slow» leaves out, in a new order, for MINUTES=30
 	$(PYTEST) -q -n 2 --dist worksteal --explore=$(MINUTES) --hypothesis-seed=$(SEED) $(ONLY)
 
 other-day: setup ## run the tests as on another day: DAY=2028-02-29, and TARGET=slow if needed
@@ -103,5 +103,5 @@ pictures: setup ## take the pictures of the guide and the README anew from the d
 verify: setup ## verify the whole ledger
 	.venv/bin/thidua verify
 
-lock: ## lock the dependencies of pyproject.toml again (needs uv)
+lock: ## lock the latest releases that pyproject.toml allows (needs uv)
 	scripts/lock

@@ -1,4 +1,4 @@
-"""`make explore`: resting seeds and variants, and property tests on new examples, for a limited time."""
+"""`make explore`: resting tests, and property tests on new examples, for a limited time."""
 
 import os
 import shlex
