@@ -83,8 +83,8 @@ signals: setup ## measure the signals on twenty invented seasons, honest and wit
 tables: setup ## read 2,250 generated tables and check 500 summaries (xlsx, docx, CSV), some with planted faults
 	$(PYTHON) -m tests.tables.generated
 
-# The earlier release is installed with our Python, so that only the code differs.
-bench: setup ## count statements, rows and calls against bench/counts.toml, and compare times with an earlier release
+# The baseline is installed with our Python, so that only the code differs.
+bench: setup ## count statements, rows and calls against bench/counts.toml, and compare times with an earlier commit
 	test -d $(AGAINST) || git clone -q --no-checkout . $(AGAINST)
 	git -C $(AGAINST) cat-file -e $(BASELINE) || git -C $(AGAINST) fetch -q
 	git -C $(AGAINST) checkout -q $(BASELINE)

@@ -84,7 +84,7 @@ class Exploring:
             elif "test_the_laws_hold" in report.nodeid:
                 say("   give the fault a test of its own")
             else:
-                say(f"   pin, in tests/pinned.txt: {report.nodeid}  # the fault")
+                say("   let CI run it: remove `resting`, or list a variant in tests/pinned.txt")
 
 
 def _interrupt(*_: object) -> None:

@@ -20,15 +20,15 @@ PINNED = frozenset(
     if line and not line.startswith("#")
 )
 NEVER_RESTING = {
-    "rights": r"/(accounts|sign_in)/|guard|rights|test_(accounts|apart|attribution|identity|policy"
+    "rights": r"/(accounts|sign_in)/|guard|rights|nobody_else_may|test_(accounts|apart|attribution|identity|policy"
     r"|roles\w*|sessions|standing_in|token|withheld_\w+)\.py",
     "tampering and forgery": r"/(attacks|evidence|forgery|interop|proofs|verification)/|tamper"
-    r"|forge(d|r)|test_(append_only|evidence_bundles|keys|signatures|signer|verifying|witness)\.py"
+    r"|forge(d|r)|test_(append_only|evidence_bundles|keys|signatures|signer|standing|verifying|witness)\.py"
     r"|/(api|cli)/test_evidence\.py",
-    "stored formats": r"/(format_\d+|golden)/|test_migrations\.py|earlier_release|stored_ledger",
+    "stored formats": r"/(format_\d+|golden)/|test_migrations\.py|earlier_release|test_(a_)?stored_",
     "erasure": r"_eras",
     "crashes": r"/failover/|crash|_kill|_torn|interrupted_load"
-    r"|test_(faults|outages|promotion|replication|restarts|two_hosts)\.py",
+    r"|test_(faults|frozen|outages|promotion|replication|restarts|two_hosts)\.py",
     "restoring": r"backup|backs_up|_restore(_|$)|/(cli|journal|log|operations)/.*restor"
     r"|test_(lost_keys|saving)\.py",
 }
@@ -82,6 +82,7 @@ def check_resting(items: Iterable[pytest.Item]) -> None:
 
 
 def check_pins(items: Iterable[pytest.Item], pinned: Collection[str] = PINNED) -> None:
-    """Refuse a pin that names none of all the tests, as after a renaming."""
-    if lost := {*pinned} - {item.nodeid for item in items}:
-        raise pytest.UsageError(f"tests/pinned.txt names no test: {sorted(lost)}")
+    """Refuse a pin that names no test, as after a renaming, or one that rests all the same."""
+    running = {item.nodeid for item in items if not item.get_closest_marker("resting")}
+    if lost := {*pinned} - running:
+        raise pytest.UsageError(f"tests/pinned.txt names no test that runs: {sorted(lost)}")

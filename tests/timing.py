@@ -1,7 +1,7 @@
 """A pytest plugin for each test's CPU time: `--times FILE` records it, and `python -m tests.timing FILE` sums it.
 
-A test's time includes its fixtures, the programs that it starts and the browser. The run's shared
-PostgreSQL is left out, because it serves all workers at once.
+A test's time includes its fixtures, the programs that it starts and the browser. A PostgreSQL that
+still runs is left out, because the run's server works for all workers at once.
 """
 
 import csv

@@ -240,8 +240,6 @@ def claim(ledger: Ledger, cluster: str, code: str, unit: str, line: str, points:
 
 def _put(ledger: Ledger, day: str, by: Actor, act: str, /, *path: str, **body: object) -> None:
     action = ACTIONS[act]
-    if "other_matter" not in action.body.model_fields:  # the release that the bench compares with
-        body.pop("other_matter", None)
     request = action.body.model_validate({"on": day, **body})
     put(ledger, act, dict(zip(action.parameters, path, strict=True)), request, by=by)
 

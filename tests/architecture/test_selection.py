@@ -36,11 +36,12 @@ def test_a_pinned_variant_runs_beside_that_part_or_in_its_place():
     assert running(matrix("log/test_faults.py", 14, only_pinned=True), 4) == [4]
 
 
-def test_a_pin_must_name_a_test():
-    first, second = matrix("log/test_faults.py", 2)
-    seeds.check_pins([first], [first.nodeid])
-    with pytest.raises(pytest.UsageError, match="names no test"):
-        seeds.check_pins([first], [second.nodeid])
+def test_a_pin_must_name_a_test_that_runs():
+    running, resting = collected("running"), collected("resting", marks=["resting"])
+    seeds.check_pins([running, resting], [running.nodeid])
+    for pin in resting.nodeid, collected("renamed").nodeid:
+        with pytest.raises(pytest.UsageError, match="names no test"):
+            seeds.check_pins([running, resting], [pin])
 
 
 @pytest.mark.parametrize("mark", ["resting", "rotates"])

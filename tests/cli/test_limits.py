@@ -29,7 +29,7 @@ def test_criteria_beyond_the_deepest_level_are_refused(office):
     assert len(said.splitlines()) < 5
 
 
-@pytest.mark.parametrize("levels", [30, pytest.param(1200, marks=pytest.mark.resting)])
+@pytest.mark.parametrize("levels", [30, pytest.param(1200, marks=pytest.mark.slow)])
 def test_stored_criteria_of_any_depth_are_exported(office, monkeypatch, tmp_path, levels):
     nest_budget(office, levels)
     with monkeypatch.context() as earlier_release:

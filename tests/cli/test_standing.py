@@ -116,7 +116,6 @@ def test_a_witness_serves_the_other_logs_where_one_has_a_key_of_another_kind(tmp
     assert (status, "không có khóa của nhật ký nào" in said) == (2, True)
 
 
-@pytest.mark.resting
 def test_a_witness_that_lost_its_state_or_its_key_does_not_start_anew(tmp_path, logs):
     with started(tmp_path / "w", "witness", "--name", "w.vi-du", "--logs", logs) as lines:
         address(lines)
@@ -136,7 +135,6 @@ def test_a_witness_that_lost_its_state_or_its_key_does_not_start_anew(tmp_path, 
     assert not (tmp_path / "x").exists()
 
 
-@pytest.mark.resting
 def test_the_signer_runs_by_itself_and_begins_only_when_told(tmp_path):
     given = {"THIDUA_LOG_KEY": LOG.text()}
     secret = {"THIDUA_SIGNER_SECRET": "bí mật"}
@@ -227,7 +225,6 @@ def test_a_service_over_a_ledger_that_was_rolled_back_does_not_start(spoiled, tm
         assert "Cần làm: không ghi gì vào sổ này" in said
 
 
-@pytest.mark.resting
 def test_every_role_on_a_machine_of_its_own(stand, tmp_path, logs):
     """The log's machine has neither the application's key nor the log's; no machine has two keys."""
     logged = Logged(stand, tmp_path / "made-up")

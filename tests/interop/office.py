@@ -79,7 +79,10 @@ def office(**settings: str) -> Iterator[Office]:
             else:
                 with _serving(data) as first:
                     first.first_checkpoint()
-                subprocess.run(["cp", "-a", data, original], check=True)
+                subprocess.run(
+                    ["cp", "-a", data, draft := original.with_suffix(".new")], check=True
+                )
+                draft.rename(original)
         with _serving(data, **settings) as serving:
             yield serving
 

@@ -26,7 +26,6 @@ EDITS = {
 
 
 def test_the_whole_guide_accepts_the_demo_season_and_no_edit_of_it(tmp_path):
-    """One test, for one office: telling the season takes longest."""
     folder = tmp_path / "outsider"
     folder.mkdir()
     with dormant_authority(tmp_path) as (tsa, wake), office(**tsa) as serving:

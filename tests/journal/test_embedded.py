@@ -134,7 +134,6 @@ def test_a_new_cluster_is_in_utf8_with_checksums_and_folds_vietnamese_letters(di
 
 
 @started_before
-@pytest.mark.resting
 def test_nobody_else_may_enter_the_socket_directory_and_it_goes_with_the_server(directory):
     with embedded(directory, fsync=False):
         sockets = Path((directory / "socket").read_text())
@@ -239,7 +238,6 @@ def test_a_zombie_under_the_stale_pid_is_not_taken_for_a_server(directory):
             write_rows(conninfo, 1)
 
 
-@pytest.mark.resting
 def test_another_clusters_postgres_under_the_stale_pid_is_left_running(directory):
     with embedded(directory / "other", fsync=False) as other:
         leave_a_stale_pid_file(with_cluster(directory / "this"), server_of(directory / "other").pid)
@@ -515,7 +513,6 @@ def test_a_server_that_comes_up_while_what_is_left_of_one_is_waited_for_is_joine
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
 @pytest.mark.parametrize("after_seconds", [0.3, 0.5, 0.7, 0.8, 0.9])
-@pytest.mark.rotates
 def test_a_signal_during_the_start_leaves_no_process(directory, after_seconds, number):
     process = user_of(directory, stderr=subprocess.DEVNULL)
     with contextlib.suppress(subprocess.TimeoutExpired):

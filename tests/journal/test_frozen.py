@@ -103,7 +103,6 @@ def notifies(connection, freezing):
 
 
 @pytest.mark.parametrize("wait", [statement, pipeline, copy_in, copy_out, notifies])
-@pytest.mark.rotates
 def test_every_wait_for_a_frozen_server_ends(servers, wait):
     with connect(servers[0].owner, autocommit=True) as connection:
         connection.max_silence_seconds = 0.5

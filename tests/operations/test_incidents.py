@@ -61,7 +61,6 @@ def served(stand, data, **more):
         yield service, client
 
 
-@pytest.mark.resting
 def test_a_database_that_is_away_is_one_line_with_its_cause_and_one_when_it_is_back(
     stand, tmp_path
 ):

@@ -4,7 +4,6 @@ from datetime import datetime, timedelta
 from functools import partial
 
 import psycopg
-import pytest
 from psycopg.sql import SQL, Identifier
 
 from ledger.inspection.case_files import cases, notes_and_closings
@@ -222,7 +221,6 @@ def test_two_inspectors_who_write_at_once_lose_nothing(office, at_desk):
     assert cases.case_heading(ledger, case, ONE).scope == "của cả hai"
 
 
-@pytest.mark.resting
 def test_a_question_is_an_event_and_nothing_else_of_a_case_leaves_its_tables(office, at_desk):
     key, raised = favoured(office)
     ledger, inspector = office.stand.ledger, at_desk(ONE)

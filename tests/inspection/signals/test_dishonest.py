@@ -53,10 +53,7 @@ pytestmark = pytest.mark.slow
 TOP = 10
 FEW, WHOLE = 6, 200
 ROUNDS = {FEW: 0, WHOLE: 2}
-SIZES = [
-    pytest.param(FEW, id="few"),
-    pytest.param(WHOLE, id="whole", marks=pytest.mark.resting),
-]
+SIZES = [pytest.param(FEW, id="few"), pytest.param(WHOLE, id="whole")]
 
 
 @pytest.fixture(scope="module")

@@ -106,6 +106,7 @@ def test_an_honest_season_with_slips_has_on_average_less_than_half_a_strong_sign
 
 
 @pytest.mark.parametrize("seeds", SEEDS[1:])
+@pytest.mark.resting
 def test_so_has_one_that_a_clerk_enters_in_december_with_typos_and_out_of_order(signals_of, seeds):
     slips = Counter()
     record = partial(enter_in_december, counts=slips)
@@ -121,5 +122,6 @@ def test_nine_in_ten_planted_cases_are_among_the_first_ten_signals(signals_of, s
 
 
 @pytest.mark.parametrize("seeds", SEEDS[1:])
+@pytest.mark.resting
 def test_nine_in_ten_are_among_the_first_ten_even_where_they_gain_nothing(signals_of, seeds):
     assert share_at_the_top(signals_of, seeds, aimed=False) >= 0.9

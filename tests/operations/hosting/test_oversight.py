@@ -141,7 +141,6 @@ def test_one_command_has_all_ledgers_witnessed_and_later_ones_too(wards, thidua,
     assert shown(later) == "Số liệu mới nhất chưa được chứng thực"
 
 
-@pytest.mark.resting
 def test_rows_are_in_the_shared_database_only_while_the_ledger_agrees(wards, thidua, monkeypatch):
     with server.database(wards.server) as owner:
 
