@@ -20,16 +20,18 @@ PINNED = frozenset(
     if line and not line.startswith("#")
 )
 NEVER_RESTING = {
-    "rights": r"/(accounts|sign_in)/|guard|rights|nobody_else_may|test_(accounts|apart|attribution|identity|policy"
-    r"|roles\w*|sessions|standing_in|token|withheld_\w+)\.py",
+    "rights": r"/(accounts|sign_in)/|guard|_rights|no_right|permission|unauthori|_40[13]|nobody_else_may"
+    r"|test_(accounts|apart|attribution|identity|policy|roles\w*|sessions|standing_in|token)\.py"
+    r"|test_withheld_\w+\.py",
     "tampering and forgery": r"/(attacks|evidence|forgery|interop|proofs|verification)/|tamper"
-    r"|forge(d|r)|test_(append_only|evidence_bundles|keys|signatures|signer|standing|verifying|witness)\.py"
-    r"|/(api|cli)/test_evidence\.py",
-    "stored formats": r"/(format_\d+|golden)/|test_migrations\.py|earlier_release|test_(a_)?stored_",
+    r"|forg(ed|er|ing)|/(api|cli)/test_evidence\.py"
+    r"|test_(append_only|evidence_bundles|keys|signatures|signer|standing|verifying|witness)\.py",
+    "stored formats": r"/(format_\d+|golden)/|test_migrations\.py|(earlier|old)_(release|format)"
+    r"|test_(a_)?stored_",
     "erasure": r"_eras",
-    "crashes": r"/failover/|crash|_kill|_torn|interrupted_load"
+    "crashes": r"/failover/|crash|_kill|_torn|power_(cut|loss)|interrupted_load"
     r"|test_(faults|frozen|outages|promotion|replication|restarts|two_hosts)\.py",
-    "restoring": r"backup|backs_up|_restore(_|$)|/(cli|journal|log|operations)/.*restor"
+    "restoring": r"backup|backs_up|test_restor|_restore(_|$)|/(cli|journal|log|operations)/.*restor"
     r"|test_(lost_keys|saving)\.py",
 }
 """The subjects whose tests always run, each with a pattern for the tests' ids."""

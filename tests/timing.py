@@ -4,6 +4,7 @@ A test's time includes its fixtures, the programs that it starts and the browser
 still runs is left out, because the run's server works for all workers at once.
 """
 
+import argparse
 import csv
 import os
 import sys
@@ -78,4 +79,6 @@ def summary(file: Path) -> str:
 
 
 if __name__ == "__main__":
-    sys.stdout.write(f"{summary(Path(sys.argv[1]))}\n")
+    parser = argparse.ArgumentParser(prog="python -m tests.timing", description=summary.__doc__)
+    parser.add_argument("file", type=Path, help="what «pytest --times» has appended to")
+    sys.stdout.write(f"{summary(parser.parse_args().file)}\n")
