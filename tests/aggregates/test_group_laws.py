@@ -146,6 +146,7 @@ SEEDS = pytest.mark.parametrize("seed", range(24))
 
 
 @SEEDS
+@pytest.mark.slow
 def test_a_command_leaves_every_figure_that_it_states(seed):
     drawn = Drawn(seed)
     for _, figures, _ in drawn.steps():
@@ -155,6 +156,7 @@ def test_a_command_leaves_every_figure_that_it_states(seed):
     assert any(covered_criteria(r.facts) for r in drawn.history)
 
 
+@pytest.mark.slow
 def test_itemising_changes_no_figure_above_it_and_a_new_change_keeps_the_differences():
     met = Counter()
     for seed in range(24):
@@ -177,6 +179,7 @@ def test_itemising_changes_no_figure_above_it_and_a_new_change_keeps_the_differe
 
 
 @SEEDS
+@pytest.mark.slow
 def test_postings_and_rows_add_up_to_the_total(seed):
     drawn = Drawn(seed)
     for _ in drawn.steps():
@@ -195,6 +198,7 @@ def test_postings_and_rows_add_up_to_the_total(seed):
 
 
 @SEEDS
+@pytest.mark.slow
 def test_the_fold_and_both_verifiers_agree(seed):
     drawn = Drawn(seed)
     for _ in drawn.steps():
@@ -208,6 +212,7 @@ def test_the_fold_and_both_verifiers_agree(seed):
 
 
 @pytest.mark.parametrize("seed", range(6))
+@pytest.mark.slow
 def test_supposing_the_last_command_away_gives_the_total_before_it(seed):
     drawn, compared = Drawn(seed), 0
     for before, figures, _ in drawn.steps():

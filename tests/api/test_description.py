@@ -23,6 +23,7 @@ def new_app():
     return create_app(None, Identity([], BrowserSessions(), None))
 
 
+@pytest.mark.slow
 def test_it_is_served_without_computing_it_and_is_what_the_routes_give(new_app, monkeypatch):
     computed = json.loads(contract.description_text(new_app))
     monkeypatch.delattr(contract, "get_openapi")

@@ -271,6 +271,7 @@ def test_a_page_of_a_thousand_events_with_facts_takes_a_fixed_number_of_statemen
 
 
 @pytest.mark.parametrize("topic", [one.topic for one in topic_list().topics])
+@pytest.mark.slow
 def test_the_facts_of_a_stored_event_fit_the_schema_of_its_topic(topic):
     erasable = SAMPLES / f"{topic}.erasable.json"
     state = (SAMPLES / f"{topic}.json").read_bytes()

@@ -127,6 +127,7 @@ def _reads_a_file(route):
     return open_sheets in reached
 
 
+@pytest.mark.slow
 def test_no_route_reads_a_table_outside_the_queue():
     routes = (r for r in application(None).routes if hasattr(r, "body_field"))
     reading = {(min(r.methods), r.path) for r in routes if _reads_a_file(r)}

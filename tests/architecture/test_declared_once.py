@@ -71,6 +71,7 @@ def test_the_desk_has_no_table_of_acts():
     assert tables == set()
 
 
+@pytest.mark.slow
 def test_a_table_elsewhere_names_only_acts_that_exist():
     """Menus and lists of work keep their tables, since the order is their content."""
     known = {*TABLE, *(topic.rpartition(".")[0] for topic in TOPICS), *TOPICS}

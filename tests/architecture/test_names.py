@@ -4,6 +4,8 @@ import ast
 from collections import defaultdict
 from pathlib import Path
 
+import pytest
+
 from tests.architecture.parsed import tree_of
 
 ROOT = Path(__file__).parents[2]
@@ -12,6 +14,7 @@ PUBLISHED_TWICE = {"Recorded": ["api/routes/acts.py", "ledger/kernel/events.py"]
 """An event in the Python API, and an act's answer in the OpenAPI description."""
 
 
+@pytest.mark.slow
 def test_no_two_public_classes_have_one_name():
     homes = defaultdict(list)
     for file in SOURCES:

@@ -17,6 +17,7 @@ VALUES = st.recursive(
 
 @settings(derandomize=True)
 @given(st.dictionaries(st.text(), VALUES, max_size=5))
+@pytest.mark.slow
 def test_what_is_written_is_accepted(value):
     assert read_canonical(canonical(value)) == value
     assert all_canonical([canonical(value)])

@@ -30,6 +30,7 @@ def stored_and_read(event):
 @pytest.mark.parametrize("topic", sorted(TOPICS))
 @settings(max_examples=8, deadline=None, suppress_health_check=list(HealthCheck), database=None)
 @given(data=st.data())
+@pytest.mark.slow
 def test_every_event_that_can_be_is_read_as_it_was_written_and_written_as_it_was_read(topic, data):
     event = data.draw(any_of(TOPICS[topic]))
     recorded, row, again = stored_and_read(event)

@@ -29,7 +29,7 @@ def quota_papers():
 
 
 def some_rest(cases, every):
-    resting = [pytest.mark.slow, pytest.mark.resting]
+    resting = pytest.mark.resting
     return [
         pytest.param(*c, n, id=str(n), marks=resting if n % every else ())
         for n, c in enumerate(cases)
@@ -37,6 +37,7 @@ def some_rest(cases, every):
 
 
 @pytest.mark.parametrize(("rules", "quotas", "seed"), some_rest([*quota_papers()] * 6, 11))
+@pytest.mark.slow
 def test_an_honest_year_accuses_nobody_and_tells_each_unit_why(rules, quotas, seed):
     year, entered = invented(rules, quotas, seed), ENTERED[seed % len(ENTERED)]
     due, forecasts = year.due(), year.results()

@@ -172,6 +172,7 @@ def test_adding_giay_khen_to_a_paper_moves_no_higher_place(rules):
 
 @pytest.mark.parametrize("local_first", [True, False])
 @pytest.mark.parametrize("rules", RULES.values(), ids=RULES)
+@pytest.mark.slow
 def test_granting_exactly_the_places_accuses_nobody(rules, local_first):
     for seed in range(10 * local_first, 10 * local_first + 10):
         contest, numbers = drawn(rules, seed)

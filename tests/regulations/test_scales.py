@@ -205,6 +205,7 @@ LIMITED = summing(TABLE, bonus_highest="14", penalty_highest="22", surplus_highe
     ),
     st.sampled_from([None, ("P.1", "P.2"), ("T.1", "T.2", "P.1", "P.2")]),
 )
+@pytest.mark.slow
 def test_ledger_spreadsheet_and_verifier_give_one_total(figures, outside):
     of = LIMITED._replace(rescaling=outside and Rescaling(reach="90", outside=outside))
     total = of.total(figures)

@@ -18,6 +18,7 @@ CODED = re.compile(r"`|_|R-\d|[A-Z]{5,}")
 
 
 @pytest.mark.parametrize("clause", RULES.clauses, ids=lambda clause: clause.id)
+@pytest.mark.slow
 def test_a_clause_is_cited_by_code_or_test_or_says_why_not(clause):
     cited = clause.id in cited_in_code(ROOT) or clause.id in cited_in_tests(ROOT)
     assert cited or clause.id in COVERED.needs_no_code or clause.id in COVERED.not_yet
@@ -29,6 +30,7 @@ def test_what_is_not_carried_out_is_a_clause_and_stands_in_one_list():
     assert all(RULES.clause(clause) for clause in (*COVERED.needs_no_code, *COVERED.not_yet))
 
 
+@pytest.mark.slow
 def test_every_clause_that_code_cites_is_listed_as_carried_out():
     assert cited_in_code(ROOT).keys() - COVERED.carried_out.keys() == set()
 
@@ -43,6 +45,7 @@ def test_a_clause_that_code_cites_says_in_plain_words_what_the_ledger_does(claus
 
 
 @pytest.mark.parametrize("clause", COVERED.carried_out)
+@pytest.mark.slow
 def test_the_file_named_for_a_clause_cites_it(clause):
     files = {cited.split(":")[0] for cited in cited_in_code(ROOT)[clause]}
     assert COVERED.carried_out[clause].code in files
@@ -54,12 +57,14 @@ def test_every_reading_settled_since_is_of_clauses_that_exist(id_):
         assert all(RULES.clause(clause) for clause in reading.clauses)
 
 
+@pytest.mark.slow
 def test_only_clauses_that_exist_are_cited():
     for clause in (*cited_in_tests(ROOT), *cited_in_code(ROOT)):
         assert RULES.clause(clause)
 
 
 @pytest.mark.parametrize("parameter", [p for _, p in RULES.parameters()], ids=lambda p: p.clause)
+@pytest.mark.slow
 def test_every_clause_with_a_parameter_has_a_test(parameter):
     assert parameter.clause in cited_in_tests(ROOT)
 

@@ -84,6 +84,7 @@ def document(kind, wording, rng):
 
 
 @pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.slow
 def test_each_known_name_ends_as_a_right_row_or_in_a_question(kind):
     rng = random.Random(kind)
     for wording in VARIED * 2:
@@ -98,6 +99,7 @@ def test_each_known_name_ends_as_a_right_row_or_in_a_question(kind):
 
 
 @pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.slow
 def test_a_plain_list_of_known_units_raises_no_question(kind):
     rng = random.Random(kind)
     for wording in PLAIN * 2:

@@ -117,6 +117,7 @@ sizes = st.one_of(st.integers(1, SMALL), st.sampled_from(EDGES), st.integers(1, 
 
 
 @given(st.data())
+@pytest.mark.slow
 def test_proofs_of_any_two_sizes_are_those_of_the_rfc(data):
     new = data.draw(sizes)
     old = data.draw(st.integers(1, new))

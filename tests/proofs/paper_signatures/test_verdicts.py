@@ -211,6 +211,7 @@ FILES = {
 
 
 @pytest.mark.parametrize("case", FILES)
+@pytest.mark.slow
 def test_each_file_gets_its_verdict(read, case):
     verdict, make = FILES[case]
     assert read(make()).verdict == verdict
@@ -340,6 +341,7 @@ def test_an_issuers_key_that_was_lost_before_signing_spoils_the_signature():
     assert (answer.verdict, "đã lộ khóa" in answer.notes[0]) == ("EXPIRED", True)
 
 
+@pytest.mark.slow
 def test_long_lists_are_read_within_the_limits():
     own = authority()
     many = [SimpleNamespace(certificate=SimpleNamespace(serial_number=n)) for n in range(1, 20_000)]
@@ -440,6 +442,7 @@ def test_no_change_of_a_signed_byte_is_valid(read):
         assert read(changed).verdict in {"BROKEN", "UNREADABLE"}
 
 
+@pytest.mark.slow
 def test_a_file_over_the_limits_is_unreadable_and_spoils_no_other():
     def heavy(content):
         def change(writer):
@@ -502,6 +505,7 @@ def test_a_file_that_is_of_no_use_is_refused_with_its_cause():
             trust_items_in(name, file)
 
 
+@pytest.mark.slow
 def test_the_command_needs_no_ledger_and_trusts_a_root_that_is_named_after_its_fingerprint(
     tmp_path,
 ):
