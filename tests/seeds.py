@@ -20,11 +20,11 @@ PINNED = frozenset(
     if line and not line.startswith("#")
 )
 NEVER_RESTING = {
-    "rights": r"/(accounts|sign_in)/|guard|_rights|no_right|permission|unauthori|_40[13]|nobody_else_may"
-    r"|test_(accounts|apart|attribution|identity|policy|roles\w*|sessions|standing_in|token)\.py"
-    r"|test_withheld_\w+\.py",
+    "rights": r"/(accounts|sign_in)/|guard|_rights|no_right|permission|authori[sz]|forbidden"
+    r"|denied|_40[13]|nobody_else_may|test_withheld_\w+\.py"
+    r"|test_(accounts|apart|attribution|identity|policy|roles\w*|sessions|standing_in|token)\.py",
     "tampering and forgery": r"/(attacks|evidence|forgery|interop|proofs|verification)/|tamper"
-    r"|forg(ed|er|ing)|/(api|cli)/test_evidence\.py"
+    r"|forg(e_|ed|er|ing)|/(api|cli)/test_evidence\.py"
     r"|test_(append_only|evidence_bundles|keys|signatures|signer|standing|verifying|witness)\.py",
     "stored formats": r"/(format_\d+|golden)/|test_migrations\.py|(earlier|old)_(release|format)"
     r"|test_(a_)?stored_",
@@ -75,10 +75,11 @@ def check_resting(items: Iterable[pytest.Item]) -> None:
         if item.get_closest_marker("resting") or item.get_closest_marker("rotates")
     }
     if faults := [
-        f"{test} is about {subject}, so it must run at every commit: remove `resting` or `rotates`"
+        f"{test} is about {subject} («{match[0]}»), so it must run at every commit:"
+        " remove `resting` or `rotates`"
         for test in sorted(marked)
         for subject, pattern in NEVER_RESTING.items()
-        if re.search(pattern, test)
+        if (match := re.search(pattern, test))
     ]:
         raise pytest.UsageError("\n".join(faults))
 
