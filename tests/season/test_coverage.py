@@ -165,7 +165,7 @@ def seasons() -> tuple[Counter[tuple[str, bool]], set[CodeType]]:
     return rehearsed([*RICH, *(seed for seed in MANY if seed not in RICH)])
 
 
-@pytest.mark.resting
+@pytest.mark.slow
 def test_every_act_is_played_as_it_should_be_and_as_it_should_not(seasons):
     told, _ = seasons
     never = [(name, so) for name in RULES for so in (True, False) if not told[name, so]]
@@ -178,8 +178,8 @@ def test_every_rule_card_has_a_place_in_the_oracle():
     assert all(re.fullmatch("[a-z_]+", name) for name in names)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("card", JUDGED)
-@pytest.mark.rotates
 def test_the_seasons_come_to_where_a_rule_card_is_judged(seasons, card):
     _, called = seasons
     assert [f.__name__ for f in JUDGED[card] if f.__code__ not in called] == []
