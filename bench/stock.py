@@ -105,7 +105,9 @@ class Counting(Projection[Counts]):
     reached = Flag()
 
     def process_event(self, domain_event: object, tracking: Tracking) -> None:
-        """Count the event."""
+        """Count the event, unless it follows the last: a runner closes its view before it stops."""
+        if self.reached.is_set():
+            return
         self.view.count(type(domain_event).__name__, tracking)
         if tracking.notification_id == self.last:
             self.reached.set()
