@@ -588,6 +588,21 @@ def test_a_decision_that_issues_rules_is_no_decision_on_awards(office, at_desk, 
     assert ("Soạn quy định" in page) is (act == "regulation.issue")
 
 
+def test_a_decision_does_not_open_in_a_shared_draft_that_lacks_it(office, at_desk):
+    office.verified(A)
+    award = regulation().awards[-1]
+    office.put("award.propose", COUNCIL, **office.of(A), level=award.code, document=PAPER)
+    decision = paper("15/QĐ-UBND", "QUYẾT ĐỊNH", "Về việc khen thưởng")
+    clerk = dropped(at_desk(STANDING.person), **{"a.docx": decision})
+    clerk.click("Quyết định khen thưởng, điền tay: a.docx")
+    with_file = clerk.page.response.url
+    clerk.open(f"{with_file.path}?season=2024")
+    clerk.press("Kiểm tra")
+    assert clerk.open(str(with_file)).startswith("Còn một bản nháp khác")
+    clerk.press("Bỏ bản nháp đó")
+    assert clerk.open(str(with_file)).startswith("Quyết định khen thưởng nhiều đơn vị")
+
+
 @pytest.mark.parametrize(
     ("words", "unit"),
     [
