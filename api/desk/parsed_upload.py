@@ -28,7 +28,7 @@ from api.desk.forms.places import choose_place
 from api.desk.forms.sheets import SHEETS, permitted_action
 from api.desk.forms.slips import action_of
 from api.desk.forms.submissions import Submission
-from ledger.desk.drafts import forms, shared, uploads
+from ledger.desk.drafts import forms, ownership, shared, uploads
 from ledger.desk.drafts.forms import Form, Typed, with_values
 from ledger.desk.drafts.office_files import (
     ASSUMPTIONS,
@@ -74,7 +74,7 @@ class ParsedUpload(TableImport, FileFlow):
     def initial_form(self) -> Form:
         """Return the shared draft that the file goes into, less earlier imports; or a new form."""
         ledger, file = self.ledger, self.file
-        owner = shared.owner(ledger, file.by, file.act, file.place)
+        owner = ownership.owner(ledger, file.by, file.act, file.place)
         draft = shared.pending_form(ledger, owner, file.act, file.place) if owner else None
         form = draft._replace(by=file.by) if draft else super().initial_form()._replace(owner=owner)
         # Undo the file that this one replaces, or else an earlier reading of this very file.

@@ -86,6 +86,8 @@ class Offering(NamedTuple):
     """Whether the action happens in the ledger, so its document authorises but does not date it."""
     shared: bool = False
     """Whether colleagues fill in one form together."""
+    restates: bool = False
+    """Whether it replaces a whole record, so that its form is prefilled with the last one."""
     creates: tuple[str, ...] = ()
     """The kinds of things or events that it creates; a form that needs one links to this form."""
     code_prefix: str = ""

@@ -18,9 +18,9 @@ def mend(browser, position, query="form=1"):
     return browser.read(f"/events/{position}/correction?{query}")
 
 
-def resent(browser, page, changes=()):
-    """Send a correction's form as a browser would, with a reason and some fields changed."""
-    form, typed = page.main.all("form", class_="slip")[-1], defaultdict(list)
+def as_typed(form):
+    """Return what a browser would send of a form as it stands."""
+    typed = defaultdict(list)
     for one in (node.attributes for node in form.all("input")):
         if one.get("type") not in {"file", "radio", "checkbox"} or "checked" in one:
             typed[one["name"]].append(one.get("value", ""))
@@ -29,7 +29,13 @@ def resent(browser, page, changes=()):
     for select in form.all("select"):
         chosen = [o.attributes["value"] for o in select.all("option") if "selected" in o.attributes]
         typed[select.attributes["name"]] += chosen[-1:] or [""]
-    sent = typed | {"corrects.reason": "gõ nhầm"} | dict(changes)
+    return typed
+
+
+def resent(browser, page, changes=()):
+    """Send a correction's form as a browser would, with a reason and some fields changed."""
+    form = page.main.all("form", class_="slip")[-1]
+    sent = as_typed(form) | {"corrects.reason": "gõ nhầm"} | dict(changes)
     return Read(browser.client.post(form.attributes["action"], data=sent, headers=HTML))
 
 

@@ -53,3 +53,19 @@ def test_a_form_that_is_checked_during_its_autosave_leaves_no_draft(office, open
     page.click(RECORD)
     assert "Đã ghi vào sổ" in page.inner_text("h1")
     assert not forms.pending_forms(office.stand.ledger, STANDING.person)
+
+
+@pytest.mark.parametrize("width", [390, 1280])
+def test_a_sheet_that_is_overtaken_says_so_where_the_user_types(office, open_page, width):
+    office.submitted(A)
+    page = open_page(person=member(A).person, scripts=True, width=width)
+    page.goto(f"/desk/{A}:MEMBER/seasons/2024/units/{A}/self-score")
+    office.submitted(A, I_1="355")
+    page.fill("[name='lines.2.points']", "70")
+    warning = page.locator("[data-overtaken]")
+    warning.wait_for()
+    assert 0 < warning.bounding_box()["y"] < page.viewport_size["height"] - 20
+    assert page.input_value("[name='lines.0.points']") == "355,00"
+    page.click(CHECK)
+    page.click("button[value=record]")
+    assert (office.card(A).own["I.1"], office.card(A).own["I.3"]) == (355, 70)

@@ -15,12 +15,12 @@ from random import Random
 
 from api.desk.forms.form_trials import try_form
 from api.desk.forms.places import choose_place
-from api.desk.forms.sheets import new_form
 from ledger.acts.act import ACTIONS, Action
 from ledger.acts.custom_regulations import current_scopes, rights_among
 from ledger.acts.rehearsal import NoPreview, rehearse
 from ledger.aggregates.scorecard.stages import only_council_changes
 from ledger.desk.drafts.forms import Form
+from ledger.desk.drafts.rebasing import new_form
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormField, FormInput
@@ -166,7 +166,7 @@ class Clerk:
             return None
         where = {name: place.codes[name] for name in action.parameters}
         choices = Choices(self.ledger, by, action, place.codes)
-        typed, faults = new_form(self.ledger, by, action, place.codes), {}
+        typed, faults = new_form(self.ledger, by, action.name, place.codes), {}
         tables = {"cluster.adjust": self._a_table, "cluster.verify-scores": self._a_cut}
         if action.name in tables and (table := tables[action.name](by, where, choices)):
             return table

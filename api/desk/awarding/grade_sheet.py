@@ -23,6 +23,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.awarding.grades import GradeLine
 from ledger.acts.custom_regulations import scopes_of
 from ledger.desk.drafts.forms import Form, Typed, kept_until
+from ledger.desk.drafts.rebasing import INITIAL_VALUES
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import draw_fields, faults_outside_fields, fields_with_faults
 from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormField, FormInput
@@ -141,4 +142,5 @@ def _rows(
         yield GradeRow(prefix, grading, replace(grade, kind="select"), reason, faults)
 
 
-SHEETS[ACT] = ActSheet(_PATH, draw, initial_values=initial_values)
+SHEETS[ACT] = ActSheet(_PATH, draw)
+INITIAL_VALUES[ACT] = initial_values

@@ -66,9 +66,7 @@ def render_correction_form(
     """
     form = stored_form
     if is_entry_replaced(ledger, stored_form):
-        form = rebase_correction(
-            ledger, hat.for_season(stored_form.place.get("season")), stored_form
-        )
+        form = rebase_correction(ledger, form)
         form_data = FormInput(form.typed, files=[*form_data.files.values()])
     entry = cast("WrongEntry", wrong_entry(ledger, form.typed))
     action = ACTIONS[form.act]
@@ -101,8 +99,7 @@ def render_correction_form(
         Page("Sửa sai"),
         hat=hat,
         names=names,
-        form=stored_form,
-        opened=form.opened_position,
+        form=form,
         rows=rows,
         scorers=choices.scorers,
         action=action,

@@ -7,7 +7,6 @@ organisation, whose role is then `represented`, citing a `source` document. An e
 events of one command; `DERIVED` events are those that the ledger added by itself.
 """
 
-from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date
@@ -29,8 +28,8 @@ from ledger.acts.rights import LEADS
 from ledger.acts.scope import scope_of
 from ledger.desk.correcting.targets import entry_then_and_now
 from ledger.desk.correcting.wrong_entry import POSITION, WHOLE
-from ledger.desk.drafts.draft_rows import row_of
-from ledger.desk.drafts.forms import Form, Typed, with_values
+from ledger.desk.drafts.forms import OVERTAKEN_SINCE, Form, Typed, with_values
+from ledger.desk.drafts.merging import Difference, differences, merged
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.effective_dates import without_days_derived
 from ledger.desk.forms.fields import SEEN
@@ -40,11 +39,6 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 from ledger.questions.awarding.party_basis import units_covered
-
-_Fields = dict[tuple[str, str], list[str]]
-"""A form's non-empty values, by what their row is about and by their name within the row."""
-_ADDED_ROWS = 100_000
-"""The first number for rows that another correction added; no page numbers its rows so high."""
 
 
 class RefilledForm(NamedTuple):
@@ -150,72 +144,36 @@ def _clear_default_covers(ledger: Ledger, values: RequestValues, *, as_of: date)
             rating["covers"] = ()
 
 
-def rebase_correction(ledger: Ledger, hat: Hat, form: Form) -> Form:
+def rebase_correction(ledger: Ledger, form: Form) -> Form:
     """Rebase a correction form onto the current version of an entry that was replaced meanwhile.
 
     The form keeps its author's changes and takes the rest from that version, so that it does
     not undo the other correction. Raises Refused if the entry was voided.
     """
-    values = dict(form.typed)
-    action = ACTIONS[form.act]
     head, _ = ledger.journal.head()
-    is_whole_act = values.get(WHOLE) == "1"
-    position, seen_events, current_events = entry_then_and_now(
-        ledger, int(values[POSITION]), form.opened_position, whole_act=is_whole_act
-    )
-    before = refill_form(ledger, hat, action, seen_events or current_events)
-    now = refill_form(ledger, hat, action, current_events)
+    position, then, now = _then_and_now(ledger, form, form.opened_position)
+    notes = {POSITION: str(position), OVERTAKEN_SINCE: str(form.settled_position)}
     return form._replace(
-        place=now.place if form.place == before.place else form.place,
-        typed=with_values(
-            _merge_inputs(form.typed, before.typed, now.typed), {POSITION: str(position)}
-        ),
+        place=now.place if form.place == then.place else form.place,
+        typed=with_values(merged(then.typed, form.typed, now.typed), notes),
         opened_position=head,
     )
 
 
-def _merge_inputs(inputs: Typed, before: Typed, now: Typed) -> Typed:
-    """Merge three ways: apply the changes from `before` to `now` to fields the user left alone.
-
-    Rows are matched by subject, since their numbers may differ: the user's `lines.0.points` and the
-    other version's `lines.3.points` are one field if both rows have the same unit and criterion.
-    """
-    user_values, user_prefixes = _by_subject(inputs)
-    old_values, _ = _by_subject(before)
-    new_values, new_prefixes = _by_subject(now)
-    changes: dict[str, list[str]] = {}
-    for key in old_values | new_values:
-        user_changed_it = user_values.get(key) != old_values.get(key)
-        if user_changed_it or new_values.get(key) == old_values.get(key):
-            continue
-        subject, name = key
-        if subject not in user_prefixes:  # the user's form lacks this row, so add it
-            is_known_by_number = new_prefixes.get(subject) == subject
-            list_name = subject.partition(".")[0]
-            unused_prefix = f"{list_name}.{_ADDED_ROWS + len(user_prefixes)}."
-            user_prefixes[subject] = subject if is_known_by_number else unused_prefix
-        changes[user_prefixes[subject] + name] = new_values.get(key, [])
-    unchanged_inputs = [(name, value) for name, value in inputs if name not in changes]
-    return [
-        *unchanged_inputs,
-        *((name, value) for name, values in changes.items() for value in values),
-    ]
+def correction_differences(ledger: Ledger, form: Form) -> list[Difference]:
+    """Return what others have corrected in the entry of a rebased form. Raises Refused if void."""
+    _, then, now = _then_and_now(ledger, form, form.settled_position)
+    return differences(then.typed, form.typed, now.typed)
 
 
-def _by_subject(inputs: Typed) -> tuple[_Fields, dict[str, str]]:
-    """Return a form's values keyed by row subject, and the field name prefix of each subject.
-
-    A row's subject is its unit and criterion; a row without them is identified by its number.
-    """
-    values = dict(inputs)
-    prefixes = {"": ""}  # fields outside any row have neither subject nor prefix
-    fields: _Fields = defaultdict(list)
-    for name, value in inputs:
-        prefix = row_of(name)  # such as `lines.3.`
-        codes = [values.get(prefix + part, "") for part in ("unit", "criterion")] if prefix else []
-        list_name = prefix.partition(".")[0]
-        subject = ".".join([list_name, *codes]) if any(codes) else prefix
-        prefixes[subject] = prefix
-        if value:
-            fields[subject, name.removeprefix(prefix)].append(value.replace("\r\n", "\n"))
-    return fields, prefixes
+def _then_and_now(
+    ledger: Ledger, form: Form, seen_at: int
+) -> tuple[int, RefilledForm, RefilledForm]:
+    """Return the present position of a correction's entry, and its form at `seen_at` and now."""
+    values, action = dict(form.typed), ACTIONS[form.act]
+    hat = Hat(form.by).for_season(form.place.get("season"))
+    position, seen_events, current_events = entry_then_and_now(
+        ledger, int(values[POSITION]), seen_at, whole_act=values.get(WHOLE) == "1"
+    )
+    then = refill_form(ledger, hat, action, seen_events or current_events)
+    return position, then, refill_form(ledger, hat, action, current_events)

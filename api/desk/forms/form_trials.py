@@ -19,6 +19,7 @@ from pydantic import BaseModel
 from api.bodies import PartlyReadError, strict_json
 from api.desk.disagreements.motion_form import conflicting_motion_fault, unresolved_tie_fault
 from api.desk.forms.generated_codes import with_generated_code
+from api.desk.forms.overtaking import NamedDifference, named_differences
 from api.desk.forms.sheets import SHEETS
 from ledger.acts.act import ACTIONS
 from ledger.acts.default_day import paper_day, session_day
@@ -89,8 +90,15 @@ class FormTrial(NamedTuple):
     """Error messages by field name; "" is the whole form."""
     moved_figures: Sequence[MovedFigure] = ()
     """Concurrent changes that the author must confirm. The dry run assumes that they do."""
+    clashes: Sequence[NamedDifference] = ()
+    """The fields that both the author and somebody else changed. The author must choose."""
     day: EffectiveDate | None = None
     """The effective date and its source; None if there are faults, and for a correction."""
+
+    @property
+    def has_questions(self) -> bool:
+        """Return whether the author must first decide about concurrent changes."""
+        return bool(self.moved_figures or self.clashes)
 
 
 class _Attempt(NamedTuple):
@@ -133,7 +141,8 @@ def try_form(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Form
     day = None
     if attempt.body and not faults and not is_correction(inputs):
         day = explain_effective_date(ledger, form, attempt.body)
-    return FormTrial(inputs, attempt.body, attempt.rehearsal, faults, moved_figures, day)
+    clashes = [named for named in named_differences(ledger, form) if not named.difference.is_taken]
+    return FormTrial(inputs, attempt.body, attempt.rehearsal, faults, moved_figures, clashes, day)
 
 
 def _points_seen_at_opening(

@@ -43,7 +43,7 @@ from api.desk.forms.form_trials import (
 from api.desk.forms.generated_codes import with_free_numbers
 from api.desk.forms.places import describe_place
 from api.desk.forms.replanning import outdated_preview, planned_files
-from api.desk.forms.sheets import OPEN_CRITERION, SHEETS, new_form
+from api.desk.forms.sheets import OPEN_CRITERION, SHEETS
 from api.desk.forms.signal_reasons import SIGNAL_REASON, fault_of, signal_reason_acts
 from api.desk.forms.signed_files import cited_signatures
 from api.desk.forms.slips import action_of, render_form
@@ -56,7 +56,7 @@ from ledger.acts.correcting.in_place import adjustments_with_new_start, correcti
 from ledger.acts.correcting.late_papers import effect_on_agreement
 from ledger.acts.days import later_dated_predecessors
 from ledger.acts.overrulings import acts_recording_rulings
-from ledger.acts.rehearsal import record_as_seen
+from ledger.acts.rehearsal import PlanBasis, record_as_seen
 from ledger.acts.scope import scope_codes_of_stream, scope_of
 from ledger.acts.scoring.verification import VERIFY
 from ledger.aggregates.cluster import Cluster
@@ -66,9 +66,11 @@ from ledger.aggregates.reprimand import ReprimandBatch, batch_label
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.desk.correcting.descriptions import net_effect
 from ledger.desk.correcting.wrong_entry import KEEP_SIZE, count_left_uncorrected, is_correction
-from ledger.desk.drafts import forms, shared, uploads
-from ledger.desk.drafts.forms import Form, with_values
+from ledger.desk.drafts import forms, ownership, shared, uploads
+from ledger.desk.drafts.forms import REBASE_FIELDS, SHOWN, Form, with_values
+from ledger.desk.drafts.merging import with_ledger_values, within
 from ledger.desk.drafts.office_files import assumption_notices
+from ledger.desk.drafts.rebasing import new_form
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.citation_details import describe_parsed_details, uploads_filling_citations
 from ledger.desk.forms.dispute_fields import normalise_dispute_input
@@ -182,7 +184,7 @@ def _recorded_already(ledger: Ledger, hat: Hat, submission: Submission) -> Form 
     id_ = submission.controls.get("_form", "")
     if submission.controls.get("_do") != "save" or submission.files or not id_.isalnum():
         return None
-    form = forms.form(ledger, id_, hat.actor.person, shared.owners(ledger, hat.actor))
+    form = forms.form(ledger, id_, hat.actor.person, ownership.owners(ledger, hat.actor))
     if form is None or form.recorded is None:
         return None
     sheet = SHEETS.get(form.act)
@@ -229,7 +231,13 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Submission) -> F
         )
     is_private = corrects or (not sheet and began_from_letter(ledger, hat, submission))
     # The `owner` of a draft is the group that shares it; not every command has one.
-    if not is_private and (owner := shared.owner(ledger, hat.actor, act, place)):
+    if not is_private and (owner := ownership.owner(ledger, hat.actor, act, place)):
+        page = _opened_page(submission.controls)
+        shown_form = (
+            forms.form(ledger, page.form, "", [owner]) if submission.controls.get(SHOWN) else None
+        )
+        if shown_form and shown_form.recorded is not None:
+            inputs = [*inputs, (SHOWN, submission.controls[SHOWN])]
         return shared.save(
             ledger,
             by=hat.actor,
@@ -237,8 +245,8 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Submission) -> F
             act=act,
             place=place,
             typed=inputs,
-            page=_opened_page(submission.controls),
-            begun_with=lambda: new_form(ledger, hat.actor, action, place),
+            page=page,
+            begun_with=lambda: new_form(ledger, hat.actor, act, place),
             opened=opened_at,
         )
     id_ = submission.controls.get("_form") or None
@@ -272,7 +280,7 @@ def _uploads_by_field(
     ledger: Ledger, hat: Hat, submission: Submission
 ) -> dict[str, uploads.Upload]:
     """Return the files that earlier submissions of this form have attached."""
-    owners = shared.owners(ledger, hat.actor)
+    owners = ownership.owners(ledger, hat.actor)
     form = forms.form(ledger, submission.controls.get("_form", ""), hat.actor.person, owners)
     return {file.field: file for file in uploads.list_uploads(ledger, form)} if form else {}
 
@@ -322,7 +330,7 @@ def check(request: Request, ledger: CurrentLedger, hat: CurrentHat, id: Id) -> R
         if page := embedding_page_url(ledger, hat, form, faults=True):
             return RedirectResponse(page, 303)
         return render_form(request, ledger, hat, form, FormInput(form.typed, trial.faults, files))
-    if not trial.moved_figures:
+    if not trial.has_questions:
         marks = trial.rehearsal.marks if trial.rehearsal else ()
         form = _remember_shown(ledger, form, trial.typed, marks)
     return _check_page(request, ledger, hat, form, trial, files, renumbering_warnings)
@@ -464,19 +472,19 @@ def record(ledger: CurrentLedger, hat: CurrentHat, id: Id, sent: SubmittedForm) 
 
     If anything changed since, nothing is recorded, and the check page says what.
     """
+    head_position, _ = ledger.journal.head()
     form = opened_form(ledger, hat, id)
     if form.recorded is not None:
         return redirect_to_form(hat, form, "/receipt")
     for button in sent.controls.keys() & _OPTION_FIELDS:  # a page sends one button at most
         return _store_option(ledger, hat, form, _OPTION_FIELDS[button], sent.controls[button])
     if sent.controls.get("_do") == "settle":
-        return _resolve_moved_figures(ledger, hat, form, sent.controls)
+        return _settle(ledger, hat, form, sent.controls, head_position)
     reason = sent.controls.get(SIGNAL_REASON, "").replace("\r\n", "\n").strip()
     # The author must have seen the check page, and for this version of the form.
     if form.marks is None or sent.controls.get("_version") != str(form.version):
         return _back_to_check(ledger, hat, form, reason, "?changed")
     files = uploads.list_uploads(ledger, form)
-    head_position, _ = ledger.journal.head()
     imported_tables = planned_files(ledger, form)  # the uploads whose import the form carries out
     if preview := outdated_preview(ledger, hat, imported_tables, head_position):
         return RedirectResponse(preview, 303)
@@ -505,7 +513,9 @@ def record(ledger: CurrentLedger, hat: CurrentHat, id: Id, sent: SubmittedForm) 
                 *(signal_reason_acts(ledger, form, files, reason) if reason else ()),
                 *ruling_acts,
             ],
-            plan_basis=plan_basis(head_position, events) if imported_tables and rehearsal else None,
+            plan_basis=plan_basis(head_position, events)
+            if imported_tables and rehearsal
+            else _restated_record(form, head_position),
         )
     except LedgerError:
         return _back_to_check(ledger, hat, form, reason, "?changed")
@@ -524,6 +534,14 @@ def give_up(ledger: CurrentLedger, hat: CurrentHat, id: Id) -> Response:  # noqa
     if form.recorded is None:
         forms.remove(ledger, form)
     return RedirectResponse(hat.link(), 303)
+
+
+def _restated_record(form: Form, head: int) -> PlanBasis | None:
+    """Return the stream that a form replaces whole: it must not have grown since it was merged."""
+    action = action_of(form.act)
+    if action.offer.restates and action.stream:
+        return PlanBasis(head, [action.stream.format(**form.place)])
+    return None
 
 
 def _lacks_confirmation(
@@ -666,28 +684,33 @@ def _store_option(ledger: Ledger, hat: Hat, form: Form, field: str, answer: str)
     return redirect_to_form(hat, form)
 
 
-def _resolve_moved_figures(
-    ledger: Ledger, hat: Hat, form: Form, buttons: Mapping[str, str]
+def _settle(
+    ledger: Ledger, hat: Hat, form: Form, buttons: Mapping[str, str], head: int
 ) -> Response:
-    """Apply the author's choice for each moved figure: «go» overwrites it, «leave» drops its row.
+    """Apply the author's choice for each concurrent change: «go» overwrites it, «leave» keeps it.
 
-    The form is updated only if every figure has an answer. «Leave» deletes a form without rows.
+    The form is updated only if each has an answer, given on a page that showed the ledger's
+    present values. «Leave» drops a moved figure's row, and deletes a form without rows.
+    `head` is the ledger's position from before the form was read.
     """
-    moved_figures = try_form(ledger, form, uploads.list_uploads(ledger, form)).moved_figures
-    abandoned_figures = [
-        figure for figure in moved_figures if buttons.get(f"_moved.{figure.name}") == "leave"
-    ]
+    files = uploads.list_uploads(ledger, form)
+    trial = try_form(ledger, form, files)
+    answers = {figure: buttons.get(f"_moved.{figure.name}") for figure in trial.moved_figures}
+    abandoned_figures = [figure for figure, answer in answers.items() if answer == "leave"]
     if any(not figure.row for figure in abandoned_figures):  # the form was about this figure alone
         forms.remove(ledger, form)
         return RedirectResponse(hat.link(), 303)
-    accepted_figures = [
-        figure for figure in moved_figures if buttons.get(f"_moved.{figure.name}") == "go"
-    ]
-    if len(accepted_figures) + len(abandoned_figures) == len(moved_figures):
-        inputs = with_figures_accepted(form.typed, accepted_figures)
-        inputs = without_rows_of(inputs, abandoned_figures)
-        now, _ = ledger.cut(as_of=None)  # the author has now seen the ledger up to here
-        forms.store_with_fields(ledger, form, inputs, now.position)
+    clashes = [(c.difference, buttons.get(f"_moved.{c.difference.name}")) for c in trial.clashes]
+    is_answered = {*answers.values(), *(answer for _, answer in clashes)} <= {"go", "leave"}
+    if not is_answered or (clashes and buttons.get("_opened") != str(form.opened_position)):
+        return redirect_to_form(hat, form)
+    yielded = [change for change, answer in clashes if answer == "leave"]
+    for change in yielded:
+        for field, _ in within(change.name, [(file.field, "") for file in files]):
+            uploads.remove(ledger, form, field)
+    inputs = with_figures_accepted(with_ledger_values(form.typed, yielded), trial.moved_figures)
+    inputs = without_rows_of(inputs, abandoned_figures)
+    shared.replace_fields(ledger, form, [f for f in inputs if f[0] not in REBASE_FIELDS], head)
     return redirect_to_form(hat, form)
 
 

@@ -13,12 +13,10 @@ from starlette.responses import Response
 
 from api.desk.hats import Hat
 from ledger.acts.act import ACTIONS, Action
-from ledger.desk.drafts import shared, uploads
+from ledger.desk.drafts import ownership, shared, uploads
 from ledger.desk.drafts.forms import Form, Typed
-from ledger.desk.forms.choices import Choices
+from ledger.desk.drafts.rebasing import new_form
 from ledger.desk.forms.form_fields import FormInput
-from ledger.desk.forms.prefill import prefill_fields
-from ledger.kernel.actors import Actor
 from ledger.kernel.refusals import NotAllowed
 from ledger.ledger import Ledger
 from ledger.questions.organising.leadership import future_term_note
@@ -31,8 +29,6 @@ class ActSheet(NamedTuple):
     draw: Callable[[Request, Ledger, Hat, Form, FormInput], Response]
     normalise: Callable[[Typed], Typed] = list
     """Normalises submitted values before they are stored, such as by dropping unchanged rows."""
-    initial_values: Callable[[Ledger, Actor, Mapping[str, str]], Typed] | None = None
-    """Returns a new form's initial values; if None, they are proposed as for a slip."""
     verbatim: tuple[str, ...] = ()
     """Fields that the sheet writes itself; they reach the act with their spaces and line ends."""
 
@@ -54,14 +50,6 @@ def permitted_action(hat: Hat, act: str) -> Action:
     return action
 
 
-def new_form(ledger: Ledger, actor: Actor, action: Action, place: Mapping[str, str]) -> Typed:
-    """Return the initial values of a command's new form."""
-    sheet = SHEETS.get(action.name)
-    if sheet is not None and sheet.initial_values is not None:
-        return sheet.initial_values(ledger, actor, place)
-    return prefill_fields(action, Choices(ledger, actor, action, place), place)
-
-
 def stored_form_data(ledger: Ledger, form: Form) -> FormInput:
     """Return a form's values with its uploaded files; an unsaved form has no files."""
     return FormInput(form.typed, files=uploads.list_uploads(ledger, form) if form.id else [])
@@ -73,13 +61,13 @@ def shared_or_new_form(ledger: Ledger, hat: Hat, act: str, place: Mapping[str, s
     Raises NotAllowed if the role is not responsible for the unit or cluster in `place`.
     """
     action = permitted_action(hat, act)
-    owner = shared.owner(ledger, hat.actor, act, place)
+    owner = ownership.owner(ledger, hat.actor, act, place)
     if owner is None:
         says = f"việc «{action.says}» ở đây không thuộc vai trò đang dùng"
         raise NotAllowed(says + future_term_note(ledger, hat.actor, place))
     if waiting := shared.pending_form(ledger, owner, act, place):
         return waiting._replace(by=hat.actor)
-    inputs = new_form(ledger, hat.actor, action, place)
+    inputs = new_form(ledger, hat.actor, act, place)
     cut, head = ledger.cut(None)
     return Form(
         "", hat.actor, act, place, inputs, 0, head.recorded_at, None, cut.position, owner=owner

@@ -25,6 +25,7 @@ from api.desk.forms.generated_codes import (
     with_row_codes_folded,
 )
 from api.desk.forms.places import choose_place, describe_place, on_behalf_place, single_subjects
+from api.desk.forms.sharing_state import sharing_state
 from api.desk.forms.sheets import SHEETS
 from api.desk.hats import CurrentHat, Hat
 from api.pages.current_page import Page
@@ -34,7 +35,7 @@ from ledger.acts.rights import LEADS
 from ledger.aggregates.reading_pass import PASSES_STREAM as PASSES
 from ledger.aggregates.reprimand import batch_label
 from ledger.desk.correcting.wrong_entry import REASON, is_correction
-from ledger.desk.drafts import shared
+from ledger.desk.drafts import ownership, shared
 from ledger.desk.drafts.forms import Form
 from ledger.desk.drafts.uploads import list_uploads
 from ledger.desk.forms.choices import Choices
@@ -152,7 +153,7 @@ def _shared_draft(
     ledger: Ledger, hat: Hat, act: str, parameters: Mapping[str, str], query: Mapping[str, str]
 ) -> Form | None:
     """Return the command's shared draft, or None; if a file is named, only a draft that has it."""
-    if not (owner := shared.owner(ledger, hat.actor, act, parameters)):
+    if not (owner := ownership.owner(ledger, hat.actor, act, parameters)):
         return None
     if LETTER not in query:
         return shared.pending_form(ledger, owner, act, parameters)
@@ -308,6 +309,7 @@ def _generated_page(
         inquiries=_inquiries_to_answer(ledger, form, form_data),
         general=faults_outside_fields(fields, form_data),
         wrong=list(fields_with_faults(fields)),
+        **sharing_state(ledger, form),
     )
 
 

@@ -26,6 +26,7 @@ from ledger.acts.custom_regulations import scopes_of
 from ledger.acts.organising.next_season import NextCluster, NextMember, NextTable, proposed_row
 from ledger.aggregates.criteria import Criterion
 from ledger.desk.drafts.forms import Form, Typed
+from ledger.desk.drafts.rebasing import INITIAL_VALUES
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import draw_fields, faults_outside_fields, fields_with_faults
 from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormField, FormInput
@@ -206,4 +207,5 @@ def _as_issued(name: str, criteria: Iterable[Criterion]) -> FormInput:
     return FormInput(inputs)
 
 
-SHEETS[ACT] = ActSheet(NEXT_SEASON, draw, initial_values=initial_values)
+SHEETS[ACT] = ActSheet(NEXT_SEASON, draw)
+INITIAL_VALUES[ACT] = initial_values

@@ -6,17 +6,19 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
 from api.dependencies import CurrentLedger, page_router
+from api.desk.forms.overtaking import name_difference
 from api.desk.forms.submissions import SubmittedForm, read_as
 from api.desk.hats import CurrentHat, Hat
 from api.pages.current_page import Page
 from api.pages.rendering import render
+from ledger.desk.drafts.merging import differences, merged
 from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import FormInput
 from ledger.desk.forms.request_body import record_as_fields
 from ledger.desk.signing import letterheads
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel import patterns as re
-from ledger.kernel.values import Code
+from ledger.kernel.values import Code, parse_position
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
 
@@ -38,9 +40,20 @@ def save(
     request: Request, ledger: CurrentLedger, hat: CurrentHat, office: Code, sent: SubmittedForm
 ) -> Response:
     """Store a new version, and lead back to the paper that `paper` and `form` name."""
-    form_data = FormInput(sent.typed)
-    settings, form_data.faults = read_as(OfficeSettings, form_data)
-    if settings is None:
+    version = parse_position(sent.controls.get("_version", ""))
+    then, now = (
+        record_as_fields(letterheads.letterhead(ledger, office, at).settings)
+        for at in (version, None)
+    )
+    typed = merged(then, sent.typed, now)
+    form_data = FormInput(typed)
+    settings, faults = read_as(OfficeSettings, form_data)
+    for change in differences(then, typed, now):
+        if not change.is_taken:
+            theirs = name_difference(OfficeSettings, change, {}).now
+            faults[change.name] = [f"người khác vừa lưu «{theirs}»; muốn thay thì lưu lần nữa"]
+    if settings is None or faults:
+        form_data.faults = faults
         return _page(request, ledger, hat, office, form_data)
     letterheads.save(ledger, office, settings, hat.actor)
     if _PAPER.fullmatch(paper := request.query_params.get("paper", "")):

@@ -25,6 +25,7 @@ from api.pages.rendering import render
 from ledger.acts.act import ACTIONS
 from ledger.aggregates.meeting import MeetingKind
 from ledger.desk.drafts.forms import SHARED_DAYS, Form, Typed
+from ledger.desk.drafts.rebasing import INITIAL_VALUES
 from ledger.desk.forms.choices import ChoiceGroup, Choices
 from ledger.desk.forms.effective_dates import earliest_missed_deadline
 from ledger.desk.forms.fields import draw_fields
@@ -307,4 +308,5 @@ def _faults(
 
 
 for _act, _path in _PATHS.items():
-    SHEETS[_act] = ActSheet(_path, draw, without_unticked_cards, partial(initial_values, _act))
+    SHEETS[_act] = ActSheet(_path, draw, without_unticked_cards)
+    INITIAL_VALUES[_act] = partial(initial_values, _act)

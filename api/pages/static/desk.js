@@ -31,9 +31,10 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
     if (!page.getElementById("_form")) throw new Error("no form came back");
     history.replaceState(null, "", answer.url.split("#")[0]); // so that a reload opens the draft
     if (button === "save") takeOver(page, sent);
+    const news = page.querySelector("#overtaken *"); // read first: `swap` takes it out of that page
     swap(page.querySelectorAll("[data-live]"));
     document.querySelectorAll("[data-unsaved]").forEach((part) => (part.hidden = true));
-    document.querySelectorAll("[data-overtaken]").forEach((part) => (part.hidden = !page.querySelector("#overtaken *")));
+    document.querySelectorAll("[data-overtaken]").forEach((part) => (part.hidden = !news));
     return page;
   };
   // A part in which somebody works stays as it is. A field for a file comes back empty, with the name of the file that
@@ -72,7 +73,7 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
       if (differs(field, n)) field[isBox(field) ? "checked" : "value"] = valueOf(theirs[n]);
     });
     lists.forEach(([list, fresh]) => list.replaceWith(fresh));
-    form.elements._seen.value = seen.value;
+    for (const name of ["_seen", "_opened", "_shown"]) form.elements[name].value = page.querySelector(`[name=${name}]`).value;
   };
   const unsaved = () => document.querySelectorAll("[data-unsaved]").forEach((part) => (part.hidden = false));
   const inTurn = (work) => {

@@ -35,7 +35,7 @@ OF_SEASON = "seasons/{season}/guidance"
     may=(DISTRICT, standing_body(BodyKind.DISTRICT)),
     stream=GUIDANCE,
     looks_ahead=True,
-    offer=Offering(called_for=lambda rules: rules.awards, creates=("dossier-item",)),
+    offer=Offering(called_for=lambda rules: rules.awards, restates=True, creates=("dossier-item",)),
 )
 def issue(
     desk: Desk,

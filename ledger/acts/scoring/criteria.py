@@ -80,7 +80,7 @@ IssueReason = Annotated[ReasonText | None, NeededWhen("khi ban hành lại bộ 
     ends_with_season=True,
     looks_ahead=True,
     then=("criteria.report",),
-    offer=Offering(shared=True, creates=("criterion", "group")),
+    offer=Offering(shared=True, restates=True, creates=("criterion", "group")),
 )
 def issue(  # noqa: PLR0913 — each is a field of the body
     desk: Desk,

@@ -67,7 +67,11 @@ FirstLines = Annotated[
     ends_with_season=True,
     then=("scorecard.open-review",),
     offer=Offering(
-        needs=(SELF_SCORING,), shared=True, creates=("scorecard.",), latest_criteria=True
+        needs=(SELF_SCORING,),
+        shared=True,
+        restates=True,
+        creates=("scorecard.",),
+        latest_criteria=True,
     ),
 )
 def submit(

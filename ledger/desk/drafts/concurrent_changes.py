@@ -15,7 +15,7 @@ from ledger.desk.correcting.descriptions import net_effect
 from ledger.desk.correcting.wrong_entry import corrected_position, is_entry_replaced
 from ledger.desk.drafts.forms import Form
 from ledger.desk.forms.open_matters import is_draft_obsolete
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.ledger import Ledger
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import EventTold, event_view
@@ -26,7 +26,7 @@ _SINCE = (
     " and (%(season)s = '' or season in ('', %(season)s))"
     " and (cardinality(%(codes)s::text[]) = 0 or stream = %(season_stream)s"
     " or cluster = any(%(codes)s) or string_to_array(stream, '/') && %(codes)s)"
-    " order by at_position desc limit 500"
+    " and topic ^@ any(%(topics)s) order by at_position desc limit 500"
 )
 _SUBJECT_FIELDS = frozenset({"code", "unit", "units"})
 
@@ -49,12 +49,13 @@ def changes_while_open(ledger: Ledger, form: Form, *, refused: bool = False) -> 
     """
     if form.recorded is not None or not form.opened_position or form.act not in ACTIONS:
         return []
+    since = form.settled_position
     if position := corrected_position(form.typed):
-        if is_entry_replaced(ledger, form):
-            return changes_to_entry(ledger, position, form.opened_position)
-        return changes_since(ledger, form.opened_position, form.place) if refused else []
+        if since < form.opened_position or is_entry_replaced(ledger, form):
+            return changes_to_entry(ledger, position, since)
+        return changes_since(ledger, since, form.place) if refused else []
     codes = [value for name, value in form.typed if name.rpartition(".")[2] in _SUBJECT_FIELDS]
-    changes = changes_since(ledger, form.opened_position, form.place, codes)
+    changes = changes_since(ledger, since, form.place, codes)
     is_stopped = bool(changes) and (refused or is_draft_obsolete(ledger, form))
     if is_stopped and (any(codes) or form.place.keys() - {"season"}):
         return changes
@@ -71,6 +72,23 @@ def changes_since(
     ledger: Ledger, opened_at: int, place: Mapping[str, str], codes: Sequence[str] = ()
 ) -> list[LedgerChange]:
     """Return the changes after `opened_at` that concern `place` or `codes`; see `_changes`."""
+    positions = _positions_since(ledger, opened_at, place, codes)
+    return _changes(ledger, ledger.journal.events_at(sorted(positions))) if positions else []
+
+
+def is_overtaken_by_its_kind(ledger: Ledger, form: Form, position: int) -> bool:
+    """Return whether the like of a form was recorded at its place after `position`, or voided."""
+    topics = (*ACTIONS[form.act].records, EnteredInError.topic)
+    return bool(_positions_since(ledger, position, form.place, topics=topics))
+
+
+def _positions_since(
+    ledger: Ledger,
+    opened_at: int,
+    place: Mapping[str, str],
+    codes: Sequence[str] = (),
+    topics: Sequence[str] = ("",),
+) -> list[int]:
     if opened_at >= ledger.journal.head()[0]:
         return []
     season = place.get("season", "")
@@ -83,9 +101,9 @@ def changes_since(
         "season": season,
         "season_stream": Season.stream_id(season) if season else "",
         "codes": sorted(subjects - {""}),
+        "topics": [*topics],
     }
-    positions = ledger.column(_SINCE, filters)
-    return _changes(ledger, ledger.journal.events_at(sorted(positions))) if positions else []
+    return ledger.column(_SINCE, filters)
 
 
 def changes_to_entry(ledger: Ledger, position: int, opened_at: int) -> list[LedgerChange]:

@@ -30,6 +30,12 @@ SHARED_DAYS = 180
 
 OVERRULED = "_overruled"
 """The field that says what was overruled in the file that filled a form. No page can change it."""
+OVERTAKEN_SINCE = "_overtaken_since"
+"""The field that holds a rebased form's earlier `opened_position`."""
+SHOWN = "_shown"
+"""The field that holds, as JSON, what a page showed of a draft that a colleague then recorded."""
+REBASE_FIELDS = frozenset({OVERTAKEN_SINCE, SHOWN})
+"""These stay in a form until its author has answered where it clashes with the ledger."""
 BESIDE_TABLE = "_table"
 """A key in `Form.place` of a dummy form that holds an uploaded table's attachments."""
 
@@ -47,7 +53,7 @@ _UPSERT = (
     "insert into desk.forms (id, person, body, role, act, place, typed, opened)"  # noqa: S608 — constants
     " values (%s, %s, %s, %s, %s, %s::jsonb, %s::jsonb, %s)"
     " on conflict (id) do update set typed = excluded.typed, place = excluded.place,"
-    " opened = greatest(desk.forms.opened, excluded.opened),"
+    " opened = coalesce(nullif(excluded.opened, 0), desk.forms.opened),"
     " version = desk.forms.version + ((desk.forms.typed, desk.forms.place)"
     " is distinct from (excluded.typed, excluded.place))::int, changed = clock_timestamp(),"
     " person = excluded.person, body = excluded.body, role = excluded.role"
@@ -116,7 +122,7 @@ class Form(NamedTuple):
     changed: datetime
     recorded: int | None
     opened_position: int = 0
-    """The last position of the ledger when the form was opened: what its author saw then."""
+    """The last position of the ledger when the form was opened, or rebased; see `rebasing`."""
     marks: Marks | None = None
     """What identifies the events that the check page showed last."""
     notices: Sequence[str] = ()
@@ -128,6 +134,11 @@ class Form(NamedTuple):
     def command(self) -> str:
         """Return the command id under which it is recorded."""
         return f"desk-{self.id}-{self.version}"
+
+    @property
+    def settled_position(self) -> int:
+        """Return the position after which the ledger's changes are still news to the author."""
+        return int(dict(self.typed).get(OVERTAKEN_SINCE, self.opened_position))
 
     @property
     def rulings(self) -> list[str]:

@@ -7,7 +7,6 @@ about a scorecard is updated only when that is submitted again.
 """
 
 from collections.abc import Callable, Iterator, Mapping
-from datetime import datetime
 from functools import cache
 from typing import NamedTuple
 
@@ -16,9 +15,8 @@ from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.criteria.titles import Titles, successor_codes
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.desk.drafts.draft_rows import row_of
-from ledger.desk.drafts.forms import Typed
+from ledger.desk.drafts.forms import Form, Typed
 from ledger.desk.forms.form_context import FormContext
-from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded
 from ledger.ledger import Ledger
 
@@ -36,7 +34,7 @@ _LAST_ISSUE = (
 
 def last_criteria_change(ledger: Ledger, act: str, place: Mapping[str, str]) -> int:
     """Return the position of the last event that may have changed a form's criteria, or 0."""
-    if "season" not in place or not _names_criteria(act):
+    if "season" not in place or not has_field(act, "criterion"):
         return 0
     season = place["season"]
     parameters = (
@@ -49,36 +47,30 @@ def last_criteria_change(ledger: Ledger, act: str, place: Mapping[str, str]) -> 
 
 
 @cache
-def _names_criteria(act: str) -> bool:
-    """Return whether the form of an act has a field for a criterion, also in a row."""
+def has_field(act: str, name: str) -> bool:
+    """Return whether the form of an act has a field of this name, also in a row."""
     if act not in ACTIONS:
         return False
     schema = ACTIONS[act].body.model_json_schema()
     models = (schema, *schema.get("$defs", {}).values())
-    return any("criterion" in model.get("properties", ()) for model in models)
+    return any(name in model.get("properties", ()) for model in models)
 
 
-def follow_criteria(
-    ledger: Ledger,
-    actor: Actor,
-    act: str,
-    place: Mapping[str, str],
-    fields: Typed,
-    *,
-    opened: int,
-    saved: datetime | None = None,
-) -> Typed | None:
-    """Return a draft's `fields` with the current criterion codes; None if no criteria changed.
+def follow_criteria(ledger: Ledger, form: Form) -> Typed | None:
+    """Return a form's fields with the current criterion codes; None if no criteria changed.
 
-    They were typed against the criteria as of journal position `opened`, or as of the time `saved`
-    if that is later. `act` and `place` name the form's command and its target, such as a season and
-    a unit. A row is a list item, such as the fields `lines.3.*`; rows keep their numbers.
+    They were typed against the criteria as of its opening or, for a stored form, its last change.
+    A row is a list item, such as the fields `lines.3.*`; rows keep their numbers.
     """
+    if form.opened_position >= last_criteria_change(ledger, form.act, form.place):
+        return None
 
     def was_known(event: AnyRecorded) -> bool:
-        return event.position <= opened or bool(saved and event.recorded_at <= saved)
+        was_saved_later = bool(form.id) and event.recorded_at <= form.changed
+        return event.position <= form.opened_position or was_saved_later
 
-    known_place = FormContext(ledger, actor, ACTIONS[act], place)
+    fields = form.typed
+    known_place = FormContext(ledger, form.by, ACTIONS[form.act], form.place)
     values = dict(fields)
     units = {
         row: values.get(f"{row}unit") or values.get("unit") or known_place.implied_unit

@@ -9,8 +9,8 @@ work in different fields lose nothing. If two change the same field, the later o
 and the form shows both. Save 0 holds the prefilled values; `over` is the text that a save replaced.
 
 `Typed` is a form's content as (field, text) pairs, and a "row" is one item of a list in it, such
-as `lines.3.`. If the scoring criteria are reissued, a draft is converted to them (`reissues`), and
-its rows are matched by what they are about (`draft_rows`). `ledger.glancing()` lends a connection.
+as `lines.3.`. A draft and a page are brought up to date with the ledger first (`rebasing`), and
+rows are matched by what they are about (`draft_rows`). `ledger.glancing()` lends a connection.
 """
 
 import json
@@ -20,19 +20,25 @@ from typing import Any, NamedTuple
 
 from psycopg import Connection
 
-from ledger.acts.act import ACTIONS
 from ledger.acts.correcting.erased_names import ERASED
-from ledger.desk.drafts import forms, reissues
+from ledger.desk.correcting.wrong_entry import is_correction
+from ledger.desk.drafts import forms
 from ledger.desk.drafts.draft_rows import renumber_field, renumbering, row_of, row_subjects
-from ledger.desk.drafts.forms import COLUMNS, DELETE_EXPIRED_FORMS, OVERRULED, Form, Typed, new_id
+from ledger.desk.drafts.forms import (
+    COLUMNS,
+    DELETE_EXPIRED_FORMS,
+    OVERRULED,
+    OVERTAKEN_SINCE,
+    REBASE_FIELDS,
+    Form,
+    Typed,
+    new_id,
+)
+from ledger.desk.drafts.ownership import owners
+from ledger.desk.drafts.rebasing import rebased
 from ledger.desk.forms.open_matters import is_draft_obsolete
-from ledger.kernel.actors import Actor, Role
+from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
-from ledger.questions.organising.present_roles import work_context
-
-SHARED_ACTS = frozenset(name for name, action in ACTIONS.items() if action.offer.shared)
-"""The acts with many lines, which one person rarely fills in alone."""
-_LEADERS = frozenset({Role.HEAD, Role.DEPUTY})
 
 _BEGIN = (
     "insert into desk.forms (id, person, body, role, act, place, typed, opened, owner)"
@@ -72,8 +78,8 @@ _SET_OPENED = (
     "update desk.forms set opened = %s"
     " where id = %s and opened = %s and version = %s and recorded is null"
 )
-_REISSUE = "reissue"
-"""The page id of automatic saves that update a form to reissued criteria."""
+_REBASE = "reissue"
+"""The page id of the saves that no page made, such as those that rebase a form."""
 _DELETE_FILES = "delete from desk.uploads where form = %s and field ^@ any(%s)"
 _Changes = dict[str, tuple[list[str], list[str] | None]]
 """By field: its new values, and a colleague's values that they overwrite unseen (or None)."""
@@ -132,32 +138,6 @@ def ready_marks(ledger: Ledger, shared_forms: Sequence[Form]) -> dict[str, Ready
     return {form: ReadyMark(person, marked_at) for form, person, marked_at in rows}
 
 
-def owner(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> str | None:
-    """Return the key of the group that shares a command's form, or None if it is not shared.
-
-    A cluster's leaders in a season share the forms about that cluster and season. Other forms
-    are shared by everyone with the same role in the same organisation.
-    """
-    if act not in SHARED_ACTS:
-        return None
-    if actor.role in _LEADERS:
-        cluster = place.get("cluster")
-        return cluster if cluster in owners(ledger, actor, place.get("season")) else None
-    return f"{actor.body}:{actor.role.value}"
-
-
-def owners(ledger: Ledger, actor: Actor, season: str | None = None) -> tuple[str, ...]:
-    """Return whose shared forms somebody may open in a role today, by default in any season."""
-    if actor.role not in _LEADERS:
-        return (f"{actor.body}:{actor.role.value}",)
-    roles = work_context(ledger, actor.person, ledger.today(), season).roles
-    return tuple(
-        role.cluster
-        for role in roles
-        if role.cluster and (role.body, role.role) == (actor.body, actor.role)
-    )
-
-
 def drafts(ledger: Ledger, actor: Actor) -> list[Form]:
     """Return the unrecorded forms of somebody in a role: their own, and those shared with them."""
     waiting_forms = forms.pending_forms(ledger, actor.person, owners(ledger, actor))
@@ -196,24 +176,18 @@ def pending_form(ledger: Ledger, owner: str, act: str, place: Mapping[str, str])
 
 
 def _up_to_date(ledger: Ledger, form: Form) -> Form:
-    """Update a stored form to criteria that changed since it was opened, and return it."""
-    issued_at = reissues.last_criteria_change(ledger, form.act, form.place)
-    if issued_at <= form.opened_position:
+    """Rebase a stored form onto what was recorded since it was opened, and return it."""
+    new_form = rebased(ledger, form)
+    if new_form is form:
         return form
-    fields = reissues.follow_criteria(
-        ledger,
-        form.by,
-        form.act,
-        form.place,
-        form.typed,
-        opened=form.opened_position,
-        saved=form.changed,
-    )
-    if fields is None:
-        return form
+    return replace_fields(ledger, form, new_form.typed, new_form.opened_position)
+
+
+def replace_fields(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
+    """Store a form's new content, which agrees with the ledger at `opened_at`, and return it."""
     if form.owner is None:
-        return _store_own(ledger, form, fields, issued_at)
-    # A shared form gets the conversion as one more save.
+        return _store_own(ledger, form, fields, opened_at)
+    # A shared form gets it as one more save.
     before, after = _by_field(form.typed), _by_field(fields)
     changes: _Changes = {
         field: (after.get(field, []), None)
@@ -222,12 +196,23 @@ def _up_to_date(ledger: Ledger, form: Form) -> Form:
     }
     with ledger.glancing() as connection, connection.transaction():
         is_unchanged_since_read = connection.execute(
-            _SET_OPENED, (issued_at, form.id, form.opened_position, form.version)
+            _SET_OPENED, (opened_at, form.id, form.opened_position, form.version)
         ).rowcount
         if is_unchanged_since_read:
-            converted_form = form._replace(opened_position=issued_at)
-            return _store_changes(connection, converted_form, changes, form.by, _REISSUE)
-    return forms.form(ledger, form.id, "", [form.owner or ""]) or form  # a colleague was faster
+            new_form = form._replace(opened_position=opened_at)
+            return _store_changes(connection, new_form, changes, form.by, _REBASE)
+    return forms.form(ledger, form.id, "", [form.owner]) or form  # a colleague was faster
+
+
+def _rebased_page(
+    ledger: Ledger, author: Actor, act: str, place: Mapping[str, str], fields: Typed, opened_at: int
+) -> Form:
+    """Return a page's fields as an unsaved form, rebased if the page says when it was opened."""
+    form = Form(
+        "", author, act, place, fields, version=0, changed=datetime.min,  # noqa: DTZ901
+        recorded=None, opened_position=opened_at,
+    )  # fmt: skip
+    return rebased(ledger, form) if opened_at else form
 
 
 def save_personal_form(
@@ -241,19 +226,19 @@ def save_personal_form(
     opened_at: int,
 ) -> Form:
     """Store a form that is not shared; `opened_at` is the ledger position that its page showed."""
+    page = _rebased_page(ledger, author, act, place, fields, opened_at)
+    new_fields = page.typed
     if id and (stored_form := forms.form(ledger, id, author.person)):
         # Keep the notes on what was overruled in an imported file; no page can change them.
-        fields = [*fields, *((OVERRULED, says) for says in stored_form.rulings)]
-    form = Form(
-        id or "", author, act, place, fields, version=0, changed=datetime.min,  # noqa: DTZ901
-        recorded=None, opened_position=opened_at,
-    )  # fmt: skip
-    issued_at = reissues.last_criteria_change(ledger, act, place)
-    if 0 < opened_at < issued_at:
-        new_fields = reissues.follow_criteria(ledger, author, act, place, fields, opened=opened_at)
-        if new_fields is not None:
-            return _store_own(ledger, form, new_fields, issued_at)
-    return _store_own(ledger, form, fields, opened_at)
+        new_fields = [*new_fields, *((OVERRULED, says) for says in stored_form.rulings)]
+        if 0 < stored_form.settled_position < page.settled_position and (
+            is_correction(fields) or stored_form.settled_position < stored_form.opened_position
+        ):
+            since = {OVERTAKEN_SINCE: str(stored_form.settled_position)}
+            new_fields = forms.with_values(new_fields, since)
+    return _store_own(
+        ledger, page._replace(id=id or "", typed=fields), new_fields, page.opened_position
+    )
 
 
 def _store_own(ledger: Ledger, form: Form, fields: Typed, opened_at: int) -> Form:
@@ -281,16 +266,12 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     `begun_with` returns the prefilled fields of a new form. `opened` is the position of the
     ledger that the page showed.
     """
-    if issued_at := reissues.last_criteria_change(ledger, act, place):
-        # Called for its effect: it converts the stored draft to the new criteria first.
-        pending_form(ledger, owner, act, place)
-        if 0 < opened < issued_at:
-            new_fields = reissues.follow_criteria(ledger, by, act, place, typed, opened=opened)
-            if new_fields is not None:
-                typed, opened = new_fields, issued_at
+    pending_form(ledger, owner, act, place)  # called for its effect: it rebases the stored draft
+    page_form = _rebased_page(ledger, by, act, place, typed, opened)
+    typed, opened = page_form.typed, page_form.opened_position or ledger.journal.head()[0]
     with ledger.glancing() as connection, connection.transaction():
         connection.execute(DELETE_EXPIRED_FORMS)
-        form = _lock_or_begin(connection, by, owner, act, place, opened or issued_at, begun_with)
+        form = _lock_or_begin(connection, by, owner, act, place, opened, begun_with)
         moves = renumbering(typed, form.typed)  # from the page's row numbers to the draft's
         typed = [(renumber_field(name, moves), value) for name, value in typed]
         page = page._replace(
@@ -306,17 +287,12 @@ def stored_name(ledger: Ledger, form: Form, fields: Typed, opened_at: int, name:
 
     Return "" if the field's row was dropped because its criterion is gone.
     """
-    if 0 < opened_at < reissues.last_criteria_change(ledger, form.act, form.place):
-        new_fields = reissues.follow_criteria(
-            ledger, form.by, form.act, form.place, fields, opened=opened_at
-        )
-        if new_fields is not None:
-            if row_of(name) in row_subjects(fields).keys() - row_subjects(new_fields).keys():
-                return ""
-            fields = new_fields
+    new_fields = _rebased_page(ledger, form.by, form.act, form.place, fields, opened_at).typed
+    if row_of(name) in row_subjects(fields).keys() - row_subjects(new_fields).keys():
+        return ""
     if form.owner is None:
         return name
-    return renumber_field(name, renumbering(fields, form.typed))
+    return renumber_field(name, renumbering(new_fields, form.typed))
 
 
 def _store_changes(
@@ -415,6 +391,8 @@ def _changes(connection: Connection[Any], form: Form, fields: Typed, page: Opene
             continue  # it belongs to another page of the form
         if field == OVERRULED and field not in sent_values:
             continue  # no page can remove these notes
+        if field in REBASE_FIELDS and field in draft_values:
+            continue  # they say when the draft was first overtaken
         # Three-way merge: the page now, the page when it was opened, and the stored draft.
         on_page = sent_values.get(field, [])
         on_opening = shown_values.get(field, [])

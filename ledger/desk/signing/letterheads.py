@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from ledger.acts.custom_regulations import current_scopes
 from ledger.acts.policy import holds_writing_role
-from ledger.desk.drafts import shared
+from ledger.desk.drafts import ownership
 from ledger.exports.documents.office import OfficeSettings
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.refusals import NotAllowed
@@ -69,7 +69,7 @@ def issuing_offices(ledger: Ledger, actor: Actor) -> tuple[str, ...]:
     if actor.role in {Role.MEMBER, Role.COUNCIL, Role.DISTRICT}:
         return (actor.body,)
     if actor.role in {Role.HEAD, Role.DEPUTY}:
-        return shared.owners(ledger, actor)
+        return ownership.owners(ledger, actor)
     if actor.role is Role.STANDING_BODY:
         serves = standing_bodies(ledger, ledger.today()).items()
         seasons = [s.season for s in current_scopes(ledger, actor) if not s.rules.scoring.review]
