@@ -28,7 +28,7 @@ from ledger.journal.event_rows import SELECT_HEAD_AND_TIME
 from ledger.journal.history_marks import HistoryBoundCache
 from ledger.journal.inserting import Command
 from ledger.journal.journal import Cut, Journal, fingerprint
-from ledger.journal.mapper import Mandate, canonical
+from ledger.journal.mapper import Mandate
 from ledger.journal.query_cache import QueryCache
 from ledger.journal.read_tracing import ANY, all_streams_under, note_reads
 from ledger.journal.reckoning import Reckoning
@@ -94,7 +94,7 @@ class Ledger:
         self.can_reset_clock = False
         self.log = log
         self._recorder, self._get_name = recorder, named
-        self._pending_files: frozenset[str] = frozenset()
+        self.pending_files: frozenset[str] = frozenset()
         self._event_cache = HistoryBoundCache[_CachedEvents](recorder.history_generation)
 
     @cached_property
@@ -322,8 +322,7 @@ class Ledger:
         fingerprint.
         """
         address = sha256(body).hexdigest()
-        request = {"file": address, "media_type": media_type, "by": by.model_dump(mode="json")}
-        content = content or canonical(request)
+        content = content or document_files.upload_request(address, media_type, by)
         mandate = Mandate(by=by, on=self.today(), command=command)
         command_record = Command(by.person, command, fingerprint(content))
         while self.journal.original_receipt(mandate, content) is None:
@@ -350,7 +349,7 @@ class Ledger:
     def expecting(self, files: Iterable[str]) -> Self:
         """Return a copy that treats these files as stored, for the command that stores them."""
         twin = copy(self)
-        twin._pending_files |= frozenset(files)  # noqa: SLF001 — it is our own
+        twin.pending_files |= frozenset(files)
         return twin
 
     def at_given_times(self, time: Callable[[], datetime]) -> Ledger:
@@ -371,7 +370,7 @@ class Ledger:
     def unkept(self, addresses: Sequence[str]) -> set[str]:
         """Return the SHA-256 values whose files are neither stored nor passed to `expecting`."""
         with self._recorder.connection() as connection:
-            return document_files.missing_files(connection, addresses) - self._pending_files
+            return document_files.missing_files(connection, addresses) - self.pending_files
 
     def names(self, council: str, persons: Sequence[str]) -> dict[str, StoredName]:
         """Return the names for a council's references; the caller checks who may see them."""

@@ -15,7 +15,7 @@ from ledger.desk.drafts.paper_files import FILE_BYTES, FILE_KINDS, ZIP, is_of_ki
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import Value
 from ledger.questions.inspecting.signatures import SignaturesView, file_signatures
-from ledger.questions.inspecting.withheld_files import expect_not_withheld
+from ledger.questions.inspecting.withheld_files import expect_readable
 
 _MAIN_PARTS = {b"word/document": "docx", b"xl/workbook": "xlsx", b"opendocument.spreadsheet": "ods"}
 """Bytes that identify each zip-based format; a zip file stores its member names uncompressed."""
@@ -38,12 +38,12 @@ class FileKept(Value):
 def _readable_file(
     ledger: CurrentLedger, caller: By, sha256: Annotated[str, Path(pattern="^[0-9a-f]{64}$")]
 ) -> str:
-    expect_not_withheld(ledger, sha256, caller.person)
+    expect_readable(ledger, sha256, caller.person)
     return sha256
 
 
 ReadableFile = Annotated[str, Depends(_readable_file)]
-"""A path parameter with a file's SHA-256. Gives 403 if an erasure withholds the file."""
+"""A path parameter with a file's SHA-256. Gives 403 if the caller may not have the file."""
 
 
 async def _uploaded_file(request: Request) -> tuple[str, bytes]:
@@ -133,7 +133,8 @@ def keep(
 def kept(ledger: CurrentLedger, sha256: ReadableFile) -> Response:
     """Return a file as a download; a browser must not display it.
 
-    Only inspectors get a file that an erased event cites (403).
+    Only inspectors get a file that an erased event cites. One that no valid event cites goes only
+    to the organisation that uploaded it, the standing body and inspectors. Others get 403.
     """
     media_type, body = ledger.file(sha256)
     name = f"{sha256[:16]}.{FILE_KINDS[media_type][0]}"

@@ -9,10 +9,13 @@ from typing import NamedTuple
 
 from pydantic import BaseModel
 
+from ledger.aggregates.role_binding import HeldRole
+from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Path, Refused
 from ledger.kernel.values import STORED_FILE, DocumentRef
 from ledger.ledger import Ledger
+from ledger.questions.inspecting.uncited_files import is_open_to
 
 
 class NamedFile(NamedTuple):
@@ -28,10 +31,16 @@ def files_named(body: BaseModel) -> list[str]:
     return [file.sha256 for file in _files_in(body, ())]
 
 
-def missing_file_errors(ledger: Ledger, body: BaseModel) -> list[Refused]:
-    """Return a refusal for each file that the body names and the ledger has not stored."""
+def missing_file_errors(ledger: Ledger, body: BaseModel, by: Actor) -> list[Refused]:
+    """Return a refusal for each file that the body names and the ledger has not stored.
+
+    A file that the author may not have counts as missing, since citing it would publish it.
+    """
     files = list(_files_in(body, ()))
-    missing = ledger.unkept([file.sha256 for file in files]) if files else ()
+    hashes = {file.sha256 for file in files} - ledger.pending_files
+    missing = ledger.unkept([*hashes]) if hashes else set()
+    roles = [HeldRole(by.body, by.role)]
+    missing |= {file for file in hashes - missing if not is_open_to(ledger, file, roles)}
     return [
         Refused(
             both(

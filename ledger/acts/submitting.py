@@ -260,7 +260,7 @@ def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:
     """
     ledger, mandate = desk.ledger, desk.mandate
     faults = Faults()
-    for refusal in (*missing_file_errors(ledger, body), *damaged_texts(body)):
+    for refusal in (*missing_file_errors(ledger, body, mandate.by), *damaged_texts(body)):
         faults.add(refusal)
     if any(dates_after(ledger.today(), body)):
         today = ledger.latest_day()

@@ -7,7 +7,7 @@ from tests.proofs.paper_signatures.signing import SIGNER, authority, sign
 def test_the_page_and_the_signers_of_a_withheld_file_are_for_inspectors(office, at_desk):
     clerk = at_desk(STANDING.person)
     clerk.ledger.certificates.add(authority().items, ADMIN.person)
-    file = clerk.ledger.keep_file(sign(), "application/pdf", by=STANDING, command="f").sha256
+    file = clerk.ledger.keep_file(sign(), "application/pdf", by=OFFICE, command="f").sha256
     position = office.put(
         "evidence.provide", OFFICE, subject="Phản ánh", content="ông Mẫu ở tổ 7",
         document={**PAPER, "file": file}, **office.of(A),

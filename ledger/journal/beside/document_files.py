@@ -8,10 +8,12 @@ from psycopg import Connection
 from psycopg.errors import ObjectNotInPrerequisiteState, UniqueViolation
 from psycopg.rows import tuple_row
 
+from ledger.journal.canonical import canonical
 from ledger.journal.inserting import Command
 from ledger.journal.recorder import CommandTaken
 from ledger.journal.server.closing import refusal
 from ledger.journal.statements import Write
+from ledger.kernel.actors import Actor
 
 _STORE = (
     "insert into ledger.files (sha256, media_type, body) values (%s, %s, %s) on conflict do nothing"
@@ -29,6 +31,11 @@ class StoredFile(NamedTuple):
 def file_insertion(body: bytes, media_type: str) -> Write:
     """Return the statement that stores a file, unless it is stored already."""
     return _STORE, (sha256(body).hexdigest(), media_type, body)
+
+
+def upload_request(address: str, media_type: str, by: Actor) -> bytes:
+    """Return the content of the command that uploads a file."""
+    return canonical({"file": address, "media_type": media_type, "by": by.model_dump(mode="json")})
 
 
 def store_file(

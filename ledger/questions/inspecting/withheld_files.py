@@ -18,6 +18,7 @@ from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
 from ledger.projections.cited_documents import every_paper
+from ledger.questions.inspecting.uncited_files import is_open_to
 from ledger.questions.organising.directory import usable_roles
 
 _WITH_TITLE = (
@@ -87,14 +88,22 @@ def _erased_positions(ledger: Ledger) -> list[int]:
     )
 
 
-def expect_not_withheld(ledger: Ledger, file: str, person: str) -> None:
-    """Raise NotAllowed if the file is withheld and the person is no inspector today."""
-    if file in withheld_files(ledger) and not any(
-        grant.role is Role.INSPECTOR for grant in usable_roles(ledger, person, ledger.today())
-    ):
+def expect_readable(ledger: Ledger, file: str, person: str) -> None:
+    """Raise NotAllowed if an erasure withholds the file from a person, or no event publishes it."""
+    roles = usable_roles(ledger, person, ledger.today())
+    if file in withheld_files(ledger) and not any(held.role is Role.INSPECTOR for held in roles):
         raise NotAllowed(
             both(
                 "tệp này kèm một sự kiện đã bị xóa theo luật, nên chỉ thanh tra mở được",
                 "An event that was erased by law cites this file, so only inspectors get it.",
+            )
+        )
+    if not (is_open_to(ledger, file, roles) or ledger.unkept([file])):
+        raise NotAllowed(
+            both(
+                "không việc nào còn hiệu lực dẫn tệp này, nên chỉ nơi đã gửi, cơ quan thường trực"
+                " và thanh tra mở được",
+                "No valid event cites this file, so only the organisation that uploaded it, the"
+                " standing body and inspectors get it.",
             )
         )
