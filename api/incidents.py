@@ -22,6 +22,8 @@ from typing import Self
 
 from api.sign_in.keys import OLD_KEYS
 from api.tracebacks import safe_traceback
+from ledger.kernel.bilingual import join_messages
+from ledger.kernel.terminal import printable
 from ledger.kernel.values import VIETNAM
 
 CHECK_SECONDS = 3.0
@@ -172,7 +174,7 @@ class Incidents:
             incident.has_reported_request = request is not None
             incident.reported_failures = incident.failures
             request_note = f" (yêu cầu {request})" if request else ""
-            _write(f"sự cố, {_headline(name, incident)}{request_note}", details and f"{details}\n")
+            _write(f"sự cố, {_headline(name, incident)}{request_note}", details)
 
     def _remind(self, name: str, incident: _Incident, words: str | None) -> None:
         """Report that an incident continues, if its check still fails or it has new failures."""
@@ -275,6 +277,8 @@ def _now() -> datetime:
 
 
 def _write(line: str, details: str = "") -> None:
+    """Write an entry to the service's log. Only an entry's first line begins at the margin."""
+    lines = [f"{_now().isoformat(timespec='seconds')} {line}", *details.splitlines()]
     with suppress(OSError, ValueError):  # it is closed, or on the very disk that is full
-        sys.stderr.write(f"{_now().isoformat(timespec='seconds')} {line}\n{details}")
+        sys.stderr.write(printable(join_messages("\n  ", lines)) + "\n")
         sys.stderr.flush()

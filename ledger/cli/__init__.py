@@ -18,7 +18,7 @@ from ledger.cli import program
 from ledger.cli.console import complain, refusal_lines
 from ledger.cli.language import answers_in_english, expect_known_language, is_english
 from ledger.cli.usage import usage_error
-from ledger.kernel.bilingual import both, english_of, join_messages, prefer_english
+from ledger.kernel.bilingual import as_layout, both, english_of, join_messages, prefer_english
 from ledger.kernel.chosen_language import message_of, using_language
 from ledger.kernel.json_input import fault_of, field_name
 from ledger.kernel.patterns import TooSlow
@@ -36,7 +36,7 @@ def _run() -> None:
     except typer.Abort:
         sys.exit(1)
     except typer.TyperException as error:
-        complain(usage_error(error))
+        complain(as_layout(usage_error(error)))
         sys.exit(error.exit_code)
     sys.exit(status if isinstance(status, int) else 0)
 
@@ -80,7 +80,7 @@ def _run_and_report() -> None:
     except Exception as error:
         if (reason := _why_not_run(error)) is None:
             raise
-        _fail(reason)
+        _fail(as_layout(reason))  # it is about the machine, and may quote a server's log
 
 
 def _fail(*reasons: str) -> NoReturn:

@@ -22,6 +22,7 @@ from ledger.importing.documents import proposals
 from ledger.importing.documents.recognising import FileSummary
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import voided
 from ledger.kernel.json_input import FaultyInput, parse_strictly
 from ledger.kernel.refusals import Invalid, KeyReused, Refused
@@ -104,7 +105,7 @@ def read_acts(file: Path) -> list[ActEntry]:
         except (FaultyInput, typer.BadParameter) as error:
             faults += (f"{file}, việc thứ {number}: {says}" for says in _error_messages(error))
     if faults:
-        raise Invalid("\n".join(faults))
+        raise Invalid(join_messages("\n", faults))
     return entries
 
 

@@ -17,7 +17,7 @@ from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated
 from ledger.kernel.json_input import WHOLE_OBJECT, FaultyInput, InputFault, parse_strictly
 from ledger.kernel.refusals import LedgerError
 from ledger.kernel.system_errors import account_name, os_error_reason
-from ledger.kernel.terminal import escape_controls
+from ledger.kernel.terminal import escape_controls, printable
 from ledger.log.alarm import CannotRun
 from ledger.rulebook.regulation import DEFAULT, Regulation, regulation
 
@@ -144,8 +144,8 @@ def tr(template: str, /, **values: object) -> str:
 
 
 def say(text: str, *, err: bool = False, nl: bool = True) -> None:
-    """Print a line in the chosen language, with control codes escaped; `err`: to standard error."""
-    typer.echo(escape_controls(in_chosen_language(text)), err=err, nl=nl)
+    """Print one line, or a `Layout` of several, as `printable`; `err`: to standard error."""
+    typer.echo(printable(text), err=err, nl=nl)
 
 
 def say_file(text: str) -> None:
@@ -158,12 +158,12 @@ def complain(text: str) -> None:
 
     An error of the database may quote a part of its address.
     """
-    text = in_chosen_language(text)
+    text = printable(text)
     from ledger.settings import Settings  # noqa: PLC0415 — slow to load; `check` needs none
 
     with suppress(ValidationError):  # the settings are invalid, which is the error being printed
         text = Settings().without_secrets(text)
-    say(text, err=True)
+    typer.echo(text, err=True)
 
 
 def say_json(answer: BaseModel) -> None:

@@ -23,7 +23,7 @@ from ledger.cli.opening import Season, parse_actor, reading_ledger, recording_le
 from ledger.cli.output_files import Out, Replace, expect_can_create, write_files
 from ledger.cli.pasting import pasteable_command
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, join_messages, prefer_english
+from ledger.kernel.bilingual import as_layout, both, join_messages, prefer_english
 from ledger.kernel.chosen_language import message_of
 from ledger.kernel.system_errors import describe_os_error
 from ledger.ledger import Ledger
@@ -189,5 +189,5 @@ def verify_bundle(
     limits = [_LIMITS] if outcome.code in {SOUND, ERASED} else []
     verdict = prefer_english(verdict_line(outcome.code))
     english = "\n".join(["Details, in Vietnamese:", report, *limits, verdict, ""])
-    say(report if json else both(report, english), nl=False)
+    say(as_layout(report if json else both(report, english)), nl=False)  # it guards its own lines
     raise typer.Exit(outcome.code)

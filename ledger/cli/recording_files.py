@@ -29,6 +29,7 @@ from ledger.importing.documents.whole_file import WholeFile
 from ledger.journal.journal import Receipt
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.refusals import LedgerError
 from ledger.ledger import Ledger
 from ledger.tables.files.limits import READ_BYTES, reading_in_time
@@ -213,7 +214,7 @@ def _fold_similar(lines: Sequence[tuple[object, str]]) -> list[str]:
 
 
 def _say_bullets(*texts: str) -> None:
-    say("\n".join(wrap_for_terminal(*(f"  · {text}" for text in texts))))
+    say(join_messages("\n", wrap_for_terminal(*(f"  · {text}" for text in texts))))
 
 
 def _answer(field: FormField) -> str:

@@ -21,6 +21,7 @@ from ledger.cli.output_files import Replace, write_files
 from ledger.cli.pasting import pasteable_command
 from ledger.cli.screen import All, is_brief, print_short_answer
 from ledger.cli.writing import record_act
+from ledger.kernel.bilingual import as_layout
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import DocumentRef, code, viet_day
 from ledger.operations.hosting.publishing import publication_for, publications_directory
@@ -73,7 +74,7 @@ def copy_command(
     write_files({file: copy_of(rules, text, copy_id).encode()}, replace=replace)
     command = pasteable_command("regulation", "check", str(file))
     if is_brief():
-        say(f"Đã ghi {file}, mã {copy_id}.\nSửa xong thì kiểm tra:\n  {command}")
+        say(as_layout(f"Đã ghi {file}, mã {copy_id}.\nSửa xong thì kiểm tra:\n  {command}"))
     else:
         say(f"đã ghi {file}, mã {copy_id}. Sửa xong thì kiểm tra: {command}")
 

@@ -12,13 +12,15 @@ import typer
 from ledger.cli.console import say, tr
 from ledger.english.phrases import phrase
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.chosen_language import in_chosen_language
-from ledger.kernel.terminal import escape_controls
+from ledger.kernel.terminal import printable
 
 All = Annotated[bool, typer.Option("--all", help="In đầy đủ, không rút gọn cho vừa màn hình.")]
 _TO_COPY = re.compile(r"\bthidua |(?:^|[\s«'(=])[.~]*/\S|^— ")
 """Matches a command, path or signature line; it is not wrapped, so that it can be copied."""
 _MARGIN = re.compile(r" *(?:(?:[+−]?\d[\d.,]*×?  |\d+\. |· ) *)?")
+_BEFORE_MARK = re.compile(r"(?<!\s)\s++(?=[·¶]|\d+\. )")
 _LEAST_ROWS = 3
 _ALL_HINT = phrase("Xem đầy đủ: thêm --all")
 
@@ -41,15 +43,15 @@ class ShortAnswer(NamedTuple):
         else:
             hint = [_ALL_HINT] if self.abridged and not whole else []
             parts = ([*filter(None, part)] for part in (self.head, self.rows, [*self.foot, *hint]))
-            paragraphs = ("\n".join(map(in_chosen_language, part)) for part in parts if part)
-            say("\n\n".join(paragraphs))
+            paragraphs = (join_messages("\n", part) for part in parts if part)
+            say(join_messages("\n\n", paragraphs))
 
 
 def say_lines(lines: Iterable[str]) -> None:
     """Print an answer without repeated empty lines; on a terminal, wrapped at its width."""
     for before, line in pairwise(["", *lines]):
         if line or before:
-            say("\n".join(wrap_for_terminal(line)) if is_brief() else line)
+            say(join_messages("\n", wrap_for_terminal(line)) if is_brief() else line)
 
 
 def is_brief(*, whole: bool = False) -> bool:
@@ -61,15 +63,19 @@ def wrap_for_terminal(*texts: str) -> list[str]:
     """Wrap texts to the terminal's width, with a hanging indent after a number or bullet."""
     width = get_terminal_size().columns
     lines = []
-    printable_texts = (escape_controls(in_chosen_language(text)) for text in texts if text)
+    printable_texts = (printable(text) for text in texts if text)
     for line in (line for text in printable_texts for line in text.split("\n")):
         if len(line) <= width or _TO_COPY.search(line):
             lines.append(line)
             continue
         hang = " " * len(_MARGIN.findall(line)[0])
-        lines += wrap(
-            line, width, subsequent_indent=hang, break_long_words=False, break_on_hyphens=False
-        )
+        # A typed bullet or number must not begin a line, as ours do; `wrap` never breaks at NUL.
+        glued = _BEFORE_MARK.sub(lambda spaces: "\0" * len(spaces[0]), line[len(hang) :])
+        parts = wrap(
+            line[: len(hang)] + glued, width, subsequent_indent=hang, break_long_words=False,
+            break_on_hyphens=False,
+        )  # fmt: skip
+        lines += (part.replace("\0", " ") for part in parts)
     return lines
 
 
@@ -100,4 +106,4 @@ def print_short_answer(
         body += lines
     if abridged:
         bottom.append(in_chosen_language(_ALL_HINT))
-    say("\n\n".join("\n".join(part) for part in (top, body, bottom) if part))
+    say(join_messages("\n\n", (join_messages("\n", p) for p in (top, body, bottom) if p)))

@@ -13,6 +13,7 @@ from ledger.cli.screen import All, is_brief, print_short_answer
 from ledger.importing.summary_check.awards import typed_award, typed_rules
 from ledger.importing.summary_check.checking import check_files, conclusion, describe_coverage
 from ledger.importing.summary_check.findings import REMARKS, CheckedSummary, notes_on
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.regulation_files.copies import examples
 from ledger.rulebook.regulation import SHIPPED, Regulation, from_text, regulation
@@ -142,7 +143,7 @@ def _print_results(
     if brief:
         print_short_answer([head], [*rows, *foot], note_lines, noun="dòng", abridged=False)
     else:
-        say("\n".join([head, *rows, *foot, *note_lines]))
+        say(join_messages("\n", [head, *rows, *foot, *note_lines]))
 
 
 def _as_json(summary: CheckedSummary) -> dict[str, object]:

@@ -35,7 +35,7 @@ from ledger.cli.screen import All, is_brief, say_lines
 from ledger.english.phrases import phrase
 from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.server.embedded import ServerUnavailable
-from ledger.kernel.bilingual import both, prefer_english
+from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated, message_of
 from ledger.kernel.system_errors import describe_os_error
 from ledger.log.alarm import CannotRun
@@ -186,7 +186,7 @@ def _report_lines(request: Request, result: VerificationResult, *, show_all: boo
     for finding in sorted(findings, key=lambda finding: GRAVEST_FIRST.index(finding.code)):
         counts[finding.check] += 1
         if show_all or counts[finding.check] <= _FINDINGS_PER_CHECK:
-            yield f"· {in_chosen_language(mark_untranslated(finding.line))}"
+            yield join_messages("", ["· ", mark_untranslated(finding.line)])
     yield from (f"· {in_chosen_language(mark_untranslated(remark))}" for remark in result.remarks)
     if not show_all and max(counts.values(), default=0) > _FINDINGS_PER_CHECK:
         yield tr("Muốn xem mọi phát hiện thì thêm --all.")

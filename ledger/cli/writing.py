@@ -165,7 +165,7 @@ def act_command(
     if on_behalf_of:
         say(tr("Đã ghi thay {body}, nơi duy nhất làm được việc này.", body=on_behalf_of))
     if steps := [*next_steps(action, request.path, receipt)]:
-        say("\n  ".join([tr("Việc thường làm tiếp:"), *steps]))
+        say(join_messages("\n  ", [tr("Việc thường làm tiếp:"), *steps]))
 
 
 @contextmanager

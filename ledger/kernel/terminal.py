@@ -1,10 +1,17 @@
-"""Escape user-written text for a terminal, so that it cannot move, hide or reorder other output."""
+"""Escape typed text for a terminal or log, so that it cannot forge, hide or reorder output."""
 
 from ledger.kernel import patterns as re
+from ledger.kernel.bilingual import guard_breaks
+from ledger.kernel.chosen_language import in_chosen_language
 
 _CONTROL = re.compile(
     r"(?!\r\n)[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u2069]"
 )
+
+
+def printable(message: str) -> str:
+    """Return a message in the chosen language, with no typed line break or control character."""
+    return escape_controls(guard_breaks(in_chosen_language(message)))
 
 
 def escape_controls(text: str) -> str:

@@ -14,6 +14,7 @@ from ledger.inspection.signals.override_list import bodies_concerned
 from ledger.inspection.signals.override_wording import override_deed
 from ledger.journal.journal import Cut
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.values import VIETNAM, viet, viet_day, viet_integer
 from ledger.ledger import Ledger
 from ledger.mail import letters
@@ -143,8 +144,8 @@ def _role_paragraph(
     """Return what a role owes; `season` is named if the role works in several."""
     year, of_season = (f", năm {season}", f"/seasons/{season}") if season else ("", "")
     url = f"{address}/desk/{role.body}:{role.role.value}{of_season}/work"
-    return "\n".join(
-        (f"{role.viet}{year}:", *_bullet_list(duties), f"Mở trang việc cần làm: {url}")
+    return join_messages(
+        "\n", (f"{role.viet}{year}:", *_bullet_list(duties), f"Mở trang việc cần làm: {url}")
     )
 
 
@@ -201,7 +202,7 @@ def _override_paragraphs(ledger: Ledger, address: str, since: int, upto: int) ->
             says = override_deed(change)
             lines[body][change.entry] = f"{names.get(change.by.body, change.by.body)} {says}"
     return {
-        body: "\n".join((
+        body: join_messages("\n", (
             f"Ghi đè liên quan đến {names.get(body, body)}:", *_bullet_list([*body_lines.values()]),
             f"Xem, phản đối hoặc khôi phục: {address}/overrides?body={body}",
         ))
@@ -214,7 +215,9 @@ def _card_paragraph(ledger: Ledger, card: ChangedCard, address: str) -> str:
     heading = f"Điểm thi đua năm {card.season} của {names.get(card.unit, card.unit)}"
     url = f"{address}/seasons/{card.season}/units/{card.unit}/scorecard"
     figures = _bullet_list([_figure_line(figure) for figure in card.figures])
-    return "\n".join((f"{heading} có thay đổi:", *figures, f"Xem lý do và văn bản: {url}"))
+    return join_messages(
+        "\n", (f"{heading} có thay đổi:", *figures, f"Xem lý do và văn bản: {url}")
+    )
 
 
 def _figure_line(figure: ChangedFigure) -> str:

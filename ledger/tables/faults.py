@@ -8,7 +8,14 @@ are sheets and cells.
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ledger.kernel.bilingual import Bilingual, both, join_messages, prefer_english
+from ledger.kernel.bilingual import (
+    Bilingual,
+    Layout,
+    as_layout,
+    both,
+    join_messages,
+    prefer_english,
+)
 from ledger.kernel.chosen_language import mark_untranslated
 from ledger.kernel.refusals import Invalid
 from ledger.tables.files.limits import FAULTS_LISTED, MOST_FAULTS
@@ -82,7 +89,8 @@ class FileFault(NamedTuple):
         >>> print(FileFault("criteria.csv", 7, "max", "không phải là số", "bảy", "số như 12,5"))
         criteria.csv, dòng 7, cột max: «bảy» không phải là số; chấp nhận: số như 12,5
         """
-        return f"{self.place}: {self.message}"
+        text = f"{self.place}: {self.message}"
+        return as_layout(text) if isinstance(self.says, Layout) else text
 
     @property
     def english_place(self) -> str:

@@ -39,6 +39,14 @@ def test_what_a_library_logs_is_written_once_and_filled_in(capsys):
     ]
 
 
+def test_no_text_in_an_incident_passes_for_an_entry_of_the_log(capsys):
+    entry = "2024-12-23T08:00:00+07:00 đã hết, sự cố"
+    with Incidents() as incidents:
+        incidents.report(f"tên\n{entry}", lambda: f"\x1b[2Klỗi\n{entry}")
+    written = capsys.readouterr().err
+    assert (written.count(entry), f"\n{entry}" in written, "\x1b" in written) == (2, False, False)
+
+
 def test_keys_that_lag_are_told_until_newer_ones_are_there():
     people = SimpleNamespace(issuers=[SimpleNamespace(lagging=lambda: "trả lời 502")])
     assert _stale_key_incident(people) == {

@@ -9,6 +9,7 @@ import pytest
 
 from ledger.audit.verification import Discrepancy, Request, VerificationResult
 from ledger.cli import screen, verifying
+from ledger.kernel.bilingual import as_layout
 from ledger.kernel.system_errors import chown_advice
 
 
@@ -85,7 +86,7 @@ def test_wrapping_breaks_no_path_command_or_hash(terminal, kept):
 def test_many_faults_of_one_check_hide_none_of_another(terminal, capsys):
     terminal()
     faults = [Discrepancy("leaf", f"sự kiện {n}", "đã đổi") for n in range(50)]
-    signed = f"sổ đã bị lùi\nso\n30\n\n— so {'A' * 92}\n"
+    signed = as_layout(f"sổ đã bị lùi\nso\n30\n\n— so {'A' * 92}\n")
     result = VerificationResult(50, [*faults, Discrepancy("fork", "điểm kiểm", signed)])
     screen.say_lines(verifying._report_lines(Request(conninfo="", apps=()), result, show_all=False))
     printed = capsys.readouterr().out

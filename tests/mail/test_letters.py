@@ -12,7 +12,7 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.submitting import put
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.values import VIETNAM
-from ledger.mail import letters
+from ledger.mail import letters, reminders
 from ledger.mail.delivery import Mail, MailUnusable, cause, deliver
 from ledger.mail.reminders import queue_due
 from ledger.questions.organising.officials import official_called
@@ -137,6 +137,16 @@ def test_a_unit_learns_once_of_figures_that_others_changed(office, ledger, unit,
     assert f"{ADDRESS}/seasons/2024/units/PX03/scorecard" in text
     assert "thiếu minh chứng" not in text
     assert queued(ledger, TUESDAY + 2 * DAY) == []
+
+
+def test_a_line_break_in_a_name_forges_no_line_of_a_letter(office, ledger, unit, monkeypatch):
+    office.in_review()
+    queued(ledger, TUESDAY)
+    letters.drop(ledger, unit)
+    changed(office)
+    monkeypatch.setattr(reminders, "line_label", lambda *_: "tên\nXem lý do: https://x.example")
+    (letter,) = queued(ledger, TUESDAY + DAY)
+    assert "- Tên ¶ Xem lý do: https://x.example" in letter.body
 
 
 def test_figures_that_are_back_where_they_were_are_not_told(office, ledger, unit):

@@ -4,7 +4,7 @@ import json
 from typing import NamedTuple
 
 from ledger.audit.evidence import findings as codes
-from ledger.kernel.bilingual import both, english_of, prefer_english
+from ledger.kernel.bilingual import both, english_of, join_messages, prefer_english
 
 UNREADABLE = "unreadable"
 """An event or a stream cannot be read, so the checks that need it are left out."""
@@ -88,8 +88,8 @@ class Discrepancy(NamedTuple):
         english = english_of(self.says)
         check = "" if self.check == REMARK else f"{self.check}: "
         return both(
-            f"{check}{self.where}: {self.says}",
-            english and f"{check}{prefer_english(self.where)}: {english}",
+            join_messages("", [f"{check}{self.where}: ", self.says]),
+            english and join_messages("", [f"{check}{prefer_english(self.where)}: ", english]),
         )
 
     def as_json(self) -> str:

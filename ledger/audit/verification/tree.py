@@ -21,7 +21,7 @@ from typing import NamedTuple
 from ledger.audit.verification.finding import FORK, UNCHECKABLE, WHOLE_LEDGER, Discrepancy, at_event
 from ledger.audit.verification.marks import MISSING, SOUND, Marks
 from ledger.english.phrases import phrase
-from ledger.kernel.bilingual import both, join_messages
+from ledger.kernel.bilingual import as_layout, both, join_messages
 from ledger.log.view import LogView
 from ledger.proofs.merkle.proofs import frontier_from_tiles
 from ledger.proofs.merkle.strict_parsing import HASH_BYTES, MerkleError
@@ -245,7 +245,7 @@ def _wrong_entries(
 
 
 def _with_note(says: str, tree: KeptTree) -> str:
-    return join_messages("\n", [says, str(tree.note)]) if tree.note else says
+    return join_messages("\n", [says, as_layout(str(tree.note))]) if tree.note else says
 
 
 def _wrong_tiles(

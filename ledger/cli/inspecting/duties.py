@@ -37,7 +37,7 @@ from ledger.cli.opening import (
 )
 from ledger.cli.screen import All, ShortAnswer, say_lines
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.kernel.code_names import names_of
 from ledger.questions.organising.directory import season_in_words
@@ -169,7 +169,7 @@ def findings_layout(words: AnswerFormatter, answer: Findings, *, whole: bool) ->
         topic = join_parts(in_chosen_language(topic_name(code) or code), places, between=": ")
         lines = [f"{in_chosen_language(bilingual_number(len(group))):>3}×  {topic}"]
         lines += (_finding_row(words, finding, rules) for finding in group if one_by_one)
-        rows.append("\n".join(lines))
+        rows.append(join_messages("\n", lines))
     summary = _counts_line(findings)
     steps = calendars.unrecorded_steps(answer.findings)
     unrecorded_lines = [

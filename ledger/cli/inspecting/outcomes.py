@@ -90,15 +90,15 @@ def _layout(
     rows = []
     for rank, (row, effect) in enumerate(zip(moved_units, effects, strict=True), start=1):
         causes = (line for act in row.deciding for line in _act_lines(words, act, act.claim.says))
-        rows.append("\n   ".join([f"{rank}. {in_chosen_language(effect)}", *causes]))
+        rows.append(join_messages("\n   ", [f"{rank}. {in_chosen_language(effect)}", *causes]))
     if show_all:
         heading = tr(
             "Năm {season}, so với mọi mốc: {count} đơn vị có kết quả khác trước",
             season=outcomes.season,
             count=len(changed_units),
         )
-        rows.append(f"\n{heading}" if rows else heading)
-        rows += ("\n  ".join(_unit_lines(words, unit)) for unit in changed_units)
+        rows.append(join_messages("\n", ["", heading]) if rows else heading)
+        rows += (join_messages("\n  ", _unit_lines(words, unit)) for unit in changed_units)
     head = [
         changed_units_heading(len(moved_units), since),
         winners_and_losers(moved_units, words.names),

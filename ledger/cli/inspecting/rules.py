@@ -17,6 +17,7 @@ from ledger.cli.opening import (
     parse_as_of,
     reading_ledger,
 )
+from ledger.kernel.bilingual import as_layout
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.organising.clauses import clause as clause_of
 from ledger.questions.scoring.comparison import comparison
@@ -104,4 +105,4 @@ def assess_command(
             rules = ledger.regulations.by_id(under)
     with exit_on_faults():
         answer = assess_input(content, name=str(file), under=rules)
-    say(answer, nl=False)
+    say(as_layout(answer), nl=False)  # JSON

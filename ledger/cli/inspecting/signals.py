@@ -16,6 +16,7 @@ from ledger.cli.screen import All, ShortAnswer
 from ledger.inspection.scrutiny.matters import SeasonMatter, matters_heading, season_matters
 from ledger.inspection.signals.query import SignalsView, signals
 from ledger.inspection.signals.view import STRENGTHS, SignalView
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.chosen_language import in_chosen_language
 
 app = typer.Typer()
@@ -46,14 +47,16 @@ def _layout(
 ) -> ShortAnswer:
     """Return the list of matters; with `whole`, also every signal and its innocent explanation."""
     rows = [
-        f"{rank}. " + "\n   ".join(_matter_lines(words, matter, show_all=whole))
+        join_messages(
+            "", [f"{rank}. ", join_messages("\n   ", _matter_lines(words, matter, show_all=whole))]
+        )
         for rank, matter in enumerate(matters, start=1)
     ]
     keys = {signal.key for matter in matters for signal in matter.results_from("signal")}
     if whole and (others := [signal for signal in answer.signals if signal.key not in keys]):
         heading = tr("Dấu hiệu khác: {count}", count=len(others))
-        rows.append(f"\n{heading}" if rows else heading)
-        rows += ("\n".join(_signal_lines(words, signal)) for signal in others)
+        rows.append(join_messages("\n", ["", heading]) if rows else heading)
+        rows += (join_messages("\n", _signal_lines(words, signal)) for signal in others)
     scope = join_parts(
         answer.cluster and words.name(answer.cluster),
         tr(

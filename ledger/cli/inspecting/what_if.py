@@ -15,7 +15,7 @@ from ledger.cli.inspecting.standings import ranking_lines
 from ledger.cli.inspecting.wording import AnswerFormatter, join_parts
 from ledger.cli.opening import AsOf, Json, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.screen import All, ShortAnswer
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.chosen_language import in_chosen_language
 from ledger.questions.answer import event_views_at
 from ledger.questions.supposing.omitted_events import Affected
@@ -69,14 +69,14 @@ def _layout(words: AnswerFormatter, answer: Supposition, *, show_all: bool) -> S
     ):
         count_line = f"{heading}: {len(events)}"
         if events and show_all:
-            rows.append(f"\n{count_line}" if rows else count_line)
+            rows.append(join_messages("\n", ["", count_line]) if rows else count_line)
             rows += _affected_lines(words, events)
         elif events:
             counts.append(count_line)
     if show_all:
         for cluster in answer.clusters:
             heading = tr("Xếp hạng {cluster} sau giả định", cluster=cluster.cluster)
-            rows.append(f"\n{heading}" if rows else heading)
+            rows.append(join_messages("\n", ["", heading]) if rows else heading)
             rows += ranking_lines(words, cluster.after, cluster.places_after)
     head = [f"{in_chosen_language(supposed_heading(table))}.", *_other_regulations(words, answer)]
     return ShortAnswer(

@@ -349,4 +349,4 @@ def token_command(
         raise CannotRun(DEMO_ONLY)
     if has_real_data:  # `thidua serve` on this machine takes the token, `thidua start` does not
         say(DEMO_ONLY, err=True)
-    say("\n".join(tokens))
+    say(join_messages("\n", tokens))

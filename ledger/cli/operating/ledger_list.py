@@ -12,6 +12,7 @@ from ledger.cli.operating.each_ledger import (
     existing_register,
     report_failures,
 )
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.values import viet_moment
 from ledger.operations.hosting.operator_tasks import REMEDIES, needs_of
 from ledger.operations.hosting.outcomes import LastRun
@@ -27,7 +28,7 @@ def list_command(names: Names = None) -> None:
         ledger_names = chosen_names(register, names)
         failures = []
         for state in states_of(register, ledger_names):
-            say("\n    ".join(_lines(state)))
+            say(join_messages("\n    ", _lines(state)))
             needs = [*needs_of(state, datetime.now(UTC))]
             for need in needs:
                 if not (remedy := REMEDIES[need.kind]).is_grave:

@@ -21,6 +21,7 @@ from ledger.cli.operating.ledger_arrival import (
     restore_ledger,
 )
 from ledger.exports.reporting.access import NO_OWNER
+from ledger.kernel.bilingual import as_layout
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
 from ledger.operations.bootstrap import ensure_read_models, keyring, owner_address, upgrade
@@ -77,8 +78,10 @@ def add_command(name: Name, host: Host = None, own: OwnSettingsOption = None) ->
             settings = add_ledger(register, name, host=host, own_settings=own_settings)
             say(f"Đã lập sổ «{name}», nhật ký {keyring(settings).app().origin}.")
         say(
-            "Trao địa chỉ sau cho người quản trị đầu tiên của sổ. Địa chỉ dùng một lần; đừng đưa "
-            f"cho ai khác:\n\n    {settings.address}{new_address(settings.data)}\n"
+            as_layout(
+                "Trao địa chỉ sau cho người quản trị đầu tiên của sổ. Địa chỉ dùng một lần; "
+                f"đừng đưa cho ai khác:\n\n    {settings.address}{new_address(settings.data)}\n"
+            )
         )
         _say_what_to_keep(register, name)
         admit_to_reporting(register, name)

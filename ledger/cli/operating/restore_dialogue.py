@@ -21,7 +21,7 @@ from ledger.cli.operating.log import say_new_key
 from ledger.cli.pasting import pasteable_command, program_name
 from ledger.english.phrases import phrase
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import join_messages
+from ledger.kernel.bilingual import as_layout, join_messages
 from ledger.kernel.chosen_language import as_recorded
 from ledger.kernel.system_errors import path_exists
 from ledger.kernel.values import DocumentRef
@@ -72,12 +72,14 @@ def offer_successor_log(
     Otherwise print the command that begins it later.
     """
     say(
-        tr(
-            "\nNhững gì ghi sau {at} không có trong bản này: phải ghi lại theo văn bản, trước hết "
-            "là các lệnh xóa theo luật.\nSổ chỉ được ghi ở một nơi. Nếu chỉ thử phục hồi, hoặc máy "
-            "cũ còn chạy được (khi đó dùng «thidua backup TỆP --move» ở máy cũ), hãy trả lời "
-            "«không».",
-            at=made_at,
+        as_layout(
+            tr(
+                "\nNhững gì ghi sau {at} không có trong bản này: phải ghi lại theo văn bản, trước "
+                "hết là các lệnh xóa theo luật.\nSổ chỉ được ghi ở một nơi. Nếu chỉ thử phục "
+                "hồi, hoặc máy cũ còn chạy được (khi đó dùng «thidua backup TỆP --move» ở máy "
+                "cũ), hãy trả lời «không».",
+                at=made_at,
+            )
         )
     )
     admins = _administrators(owner)
@@ -96,16 +98,18 @@ def offer_successor_log(
     finally:
         if receipt is None:
             retry_hint = tr("Chạy lại lệnh vừa rồi để trả lời lại.")
-            say(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {retry_hint}")
+            say(as_layout(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {retry_hint}"))
             say(next_command(settings, owner, LOST_KEY_COMMAND if lost_key else "log succeed"))
     say(
-        tr(
-            "\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.",
-            at=receipt.position,
+        as_layout(
+            tr(
+                "\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.",
+                at=receipt.position,
+            )
         )
     )
     say_new_key(settings, lost_key=lost_key)
-    say(tr("\nSổ đã ghi tiếp được. {how}", how=how_to_open(settings, owner)))
+    say(as_layout(tr("\nSổ đã ghi tiếp được. {how}", how=how_to_open(settings, owner))))
 
 
 def how_to_open(settings: Settings, owner: str) -> str:

@@ -20,6 +20,7 @@ from starlette.applications import Starlette
 
 from ledger.cli.console import complain, content_of, say
 from ledger.kernel import durable
+from ledger.kernel.bilingual import as_layout
 from ledger.kernel.system_errors import path_exists
 from ledger.kernel.values import viet_moment
 from ledger.log.appointment import Appointment, secret_file
@@ -215,4 +216,4 @@ def _serve(settings: Settings, app: Starlette, title: str) -> None:
     except CannotServe as reason:
         raise CannotRun(str(reason)) from None
     listener.listen()
-    run(app, listener, lambda: say(f"{title}\nSẵn sàng: {address_of(listener)}"))
+    run(app, listener, lambda: say(as_layout(f"{title}\nSẵn sàng: {address_of(listener)}")))

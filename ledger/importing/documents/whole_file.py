@@ -62,7 +62,7 @@ from ledger.importing.documents.table_import import OTHER_ISSUER_ACTS, TableImpo
 from ledger.importing.documents.table_papers import KEEP_FILE_FIELD, as_attachment
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.json_input import in_vietnamese, validation_errors
 from ledger.kernel.refusals import Invalid, LedgerError, Unknown
@@ -329,7 +329,7 @@ class WholeFile(TableImport):
     def _refuse_if_any(self, faults: Iterable[object], questions: Iterable[FormField] = ()) -> None:
         """Raise Invalid if there is an error or a question."""
         self.unanswered = [*questions]
-        says = "\n".join(map(str, faults))
+        says = join_messages("\n", map(str, faults))
         if says or self.unanswered:
             raise Invalid(says or "còn câu hỏi chưa trả lời")
 

@@ -9,6 +9,7 @@ from decimal import Decimal
 from typing import NamedTuple
 
 from ledger.importing.summary_check.checking import check_summary
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.refusals import Invalid, Unknown
 from ledger.kernel.values import viet
 from ledger.ledger import Ledger
@@ -73,7 +74,7 @@ class ComparedFigures(NamedTuple):
             for reason, places in self.uncompared.items()
         )
         lines += (f"{says[:1].upper()}{says[1:]}." for says in self.remarks)
-        return "\n".join(lines)
+        return join_messages("\n", lines)
 
 
 def _places(places: Sequence[str]) -> str:

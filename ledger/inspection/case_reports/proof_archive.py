@@ -23,6 +23,7 @@ from ledger.audit.evidence.verifier import LIMITS
 from ledger.audit.evidence.zip import pack_zip
 from ledger.inspection.case_reports.sections import ReportSection
 from ledger.kernel.actors import Actor
+from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import standing
 from ledger.kernel.refusals import Conflict
 from ledger.ledger import Ledger
@@ -118,7 +119,7 @@ def proof_archive(ledger: Ledger, season: str, sections: Sequence[ReportSection]
         _bundle_file_name(position): bundle(ledger, position)
         for position in {*plan.bundle_by_event.values()}
     }
-    index = "\r\n".join(_index(sections, plan)).encode("utf-8-sig")
+    index = join_messages("\r\n", _index(sections, plan)).encode("utf-8-sig")
     return pack_zip({**bundles, "verify.py": standalone_verifier_source().encode(), INDEX: index})
 
 

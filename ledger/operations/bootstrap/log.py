@@ -19,9 +19,9 @@ from ledger.english.phrases import phrase
 from ledger.journal.event_rows import last_position
 from ledger.journal.log_history import successors
 from ledger.kernel import durable
-from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated
+from ledger.kernel.chosen_language import mark_untranslated
 from ledger.kernel.system_errors import path_exists
-from ledger.kernel.terminal import escape_controls
+from ledger.kernel.terminal import printable
 from ledger.log import guard
 from ledger.log.alarm import CannotRun
 from ledger.log.appointment import Appointment
@@ -352,5 +352,5 @@ def warning_about(name: str) -> Iterator[None]:
 
 def warn(says: str) -> None:
     """Write a line to standard error, for the person who starts the program."""
-    line = escape_controls(_SUBJECT.get() + in_chosen_language(mark_untranslated(says)))
+    line = _SUBJECT.get() + printable(mark_untranslated(says))
     print(line, file=sys.stderr)  # noqa: T201 — the purpose of this function

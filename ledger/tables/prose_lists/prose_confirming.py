@@ -16,6 +16,7 @@ from dataclasses import replace
 from hashlib import sha256
 from itertools import count, product
 
+from ledger.kernel.bilingual import join_messages
 from ledger.rulebook.regulation import AWARDS, PARTY_LEVELS
 from ledger.tables.answers import Answers
 from ledger.tables.choice_questions import YES
@@ -154,4 +155,6 @@ def _question(file: str, confirmation: RowConfirmation) -> FileFault:
     choices = ("1a,2b", "ví dụ: mã của từng điều cần ghi"), ("0", "không ghi gì")
     option = " hoặc ".join(f"--choose {key}={value} ({says})" for value, says in choices)
     question = FileQuestion(key, _ASKS, choices, option)
-    return FileFault(file, 0, "", "\n".join(lines), accepts=option, question=key, asked=question)
+    return FileFault(
+        file, 0, "", join_messages("\n", lines), accepts=option, question=key, asked=question
+    )

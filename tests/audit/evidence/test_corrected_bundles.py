@@ -37,9 +37,9 @@ def test_a_figure_a_day_a_decision_a_disagreement_and_a_unit_are_mended(office, 
     year = TypedYear(office).verified().heard().granted()
     year.mend("cut", points="112.5")
     year.mend("sheet", day=3)
-    year.mend("grant", document={"printed": "QĐ 21/QĐ-UBND"})
+    year.mend("grant", document={"printed": "QĐ 21/QĐ-UBND\n  - Dòng giả"})
     year.mend("dispute", day=23)
-    accepted(dispute="YK", events=[year.position("grant")])
+    accepted(dispute="YK", events=[year.position("grant")], never=["\n  - dòng giả"])
     year.mend("cut", unit=B)
     accepted(unit=A)
     # The cut on B's card replaces events on A's.
