@@ -22,6 +22,7 @@ from ledger.tables.cells import (
     typed_day,
     written_day_first,
 )
+from ledger.tables.days import time_in
 from tests.tables.saving import Typed, as_csv, as_ods, as_text, as_xls, as_xlsx, changed
 
 LAYOUT = Layout(
@@ -137,6 +138,7 @@ def test_a_cell_is_read_as_shown_or_refused_by_its_place(way, seed):
         "2024-12-16 14:30:00",
         "2024-12-16T00:00:00Z",
         "2024-12-15T13:00:00-05:00",
+        "2024-12-15 20:00:00.5+00",
         "2024/12/16 11:30:00 PM GMT+7",
         "16/12/2024 8:15",
         "16/12/2024, 2:30:00 CH",
@@ -151,6 +153,24 @@ def test_a_day_with_a_time_a_zone_or_a_months_name_is_its_day_in_vietnam(text):
 
 
 @pytest.mark.parametrize(
+    ("text", "hour"),
+    [
+        ("05/12/2024 14 giờ-17 giờ", 14),
+        ("05/12/2024 14:00-17", 14),
+        ("05/12/2024 8:00-11:00", 8),
+        ("2024-12-05 14:00-17:00", 14),
+        ("05/12/2024 18:00 GMT +7", 18),
+        ("05/12/2024 20:00:00-05:00", 20),
+        ("5 Dec 2024 20:00 UTC", 20),
+        ("2024-12-05 20:00 CST", 20),
+        ("Thu Dec 05 2024 23:00:00 GMT+0700 (Indochina Time)", 23),
+    ],
+)
+def test_the_written_day_and_time_count_unless_the_text_is_an_iso_instant(text, hour):
+    assert (a_day(text), time_in(text)) == (date(2024, 12, 5), time(hour))
+
+
+@pytest.mark.parametrize(
     "text",
     [
         "Dec 2024",
@@ -159,8 +179,8 @@ def test_a_day_with_a_time_a_zone_or_a_months_name_is_its_day_in_vietnam(text):
         "16-20 Dec 2024",
         "16/12/2024 - 20/12/2024",
         "16/12/2024 25:00",
-        "16/12/2024 8:00-11:00",
-        "2024-12-16 20:00 CST",
+        "16/12/2024 22:00-17/12/2024",
+        "2024-12-16T25:00Z",
     ],
 )
 def test_nothing_is_guessed_to_make_a_text_a_day(text):
