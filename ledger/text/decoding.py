@@ -1,8 +1,7 @@
 """Turn the bytes of a text file into text: Unicode, or Vietnamese in Windows-1258."""
 
-from math import inf
-
-from charset_normalizer import from_bytes
+import codecs
+from contextlib import suppress
 
 from ledger.kernel.bilingual import both
 from ledger.text.damage import CONVERT_FONT_HINT, from_tcvn3, from_vni
@@ -13,7 +12,13 @@ UTF8 = both(
     "UTF-8 (trong Excel: «Lưu thành», kiểu «CSV UTF-8»)", "UTF-8 (in Excel, save as «CSV UTF-8»)"
 )
 
-_ENCODINGS = ["utf_8", "cp1258", "utf_16", "utf_16_le", "utf_16_be", "utf_32"]
+_BYTE_ORDER_MARKS = {
+    "UTF-32": (codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE),  # first: one begins like that of UTF-16
+    "UTF-16": (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE),
+    "UTF-8": (codecs.BOM_UTF8,),
+}
+_FONT_SAMPLE = 100_000
+"""So many bytes on each side of a bad one are searched for an old font."""
 _MOSTLY = 10
 """Windows-1258 is accepted if it gives at least this many valid words for each invalid one."""
 
@@ -21,20 +26,22 @@ _MOSTLY = 10
 def decode(raw: bytes) -> tuple[str, str | None]:
     """Return a file's text, and a remark if it is in the old code page Windows-1258.
 
-    Raises UnreadableFile if it is not text, or its code page is not certain.
+    A file is UTF-8 unless its byte order mark says otherwise. Raises UnreadableFile if it is not
+    text, or its code page is not certain.
     """
-    # No threshold: odd characters are reported later, with their cell.
-    matches = from_bytes(raw, cp_isolation=_ENCODINGS, threshold=inf)
-    # A short UTF-8 file with a few symbols can score better as UTF-16, which always has NULs.
-    first = min(matches, key=lambda match: _ENCODINGS.index(match.encoding), default=None)
-    match = matches.best() if 0 in raw else first
-    if match is not None and match.encoding != "cp1258":
-        return _require_no_nul(str(match).removeprefix("\ufeff")), None
-    # Count the words with diacritics that can be Vietnamese, and those that cannot.
-    good, bad = count_accented_words(text := str(match or ""))
-    if good and bad * _MOSTLY <= good:
-        return _require_no_nul(text), "tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"
-    raise _unknown_encoding(raw)
+    marked = next((name for name, mark in _BYTE_ORDER_MARKS.items() if raw.startswith(mark)), None)
+    encoding = marked or "UTF-8"
+    try:
+        return _require_no_nul(raw.decode(encoding).removeprefix("\ufeff")), None
+    except UnicodeDecodeError as error:
+        refusal = _bad_byte_error(raw, encoding, error.start)
+    if not marked:
+        with suppress(UnicodeDecodeError):
+            # Count the words with diacritics that can be Vietnamese, and those that cannot.
+            good, bad = count_accented_words(text := raw.decode("cp1258"))
+            if good and bad * _MOSTLY <= good:
+                return _require_no_nul(text), "tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"
+    raise refusal
 
 
 def _require_no_nul(text: str) -> str:
@@ -51,17 +58,18 @@ def _require_no_nul(text: str) -> str:
     return text
 
 
-def _unknown_encoding(raw: bytes) -> UnreadableFile:
-    """Return the refusal of text that is neither Unicode nor Vietnamese in Windows-1258."""
-    valid = raw[:-1].decode(errors="replace").partition("\ufffd")[0].encode()
-    line, byte = valid.count(b"\n") + 1, raw[len(valid)]
-    western_text = raw.decode("cp1252", "replace")
+def _bad_byte_error(raw: bytes, encoding: str, offset: int) -> UnreadableFile:
+    """Return the refusal of a file whose byte at `offset` is the first that `encoding` rejects."""
+    before = raw[:offset].decode(encoding)
+    line = before.count("\n") + before.count("\r") - before.count("\r\n") + 1
+    sample = raw[max(offset - _FONT_SAMPLE, 0) : offset + _FONT_SAMPLE]
+    western_text = sample.decode("cp1252", "replace")
     for font, convert in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
         good, bad = count_accented_words(convert(western_text))
         if good > bad * 2:
             return UnreadableFile(f"gõ bằng phông chữ cũ {font}", CONVERT_FONT_HINT, line)
     says = both(
-        f"không phải UTF-8 (gặp byte 0x{byte:02X}), không rõ bảng mã",
-        f"This is not UTF-8 (byte 0x{byte:02X}).",
+        f"không phải {encoding} (gặp byte 0x{raw[offset]:02X}), không rõ bảng mã",
+        f"This is not {encoding} (byte 0x{raw[offset]:02X}).",
     )
     return UnreadableFile(says, UTF8, line)

@@ -39,7 +39,6 @@ WAYS = {
     "semicolons": partial(as_csv, delimiter=";", encoding="utf-8-sig"),
     "Windows-1258": partial(as_csv, delimiter=";", encoding="cp1258"),
     "Unicode text": partial(as_csv, delimiter="\t", encoding="utf-16"),
-    "UTF-16 without a mark": partial(as_csv, delimiter="\t", encoding="utf-16-le"),
     "xlsx": as_xlsx,
     "xlsx from 1904": partial(as_xlsx, from_1904=True),
     "xls": as_xls,

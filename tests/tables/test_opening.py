@@ -34,7 +34,8 @@ TEXTS = {
     "semicolons and decimal comma": OFFICE.encode(),
     "tabs": OFFICE.replace(";", "\t").encode(),
     "Excel's Unicode text": OFFICE.replace(";", "\t").encode("utf-16"),
-    "UTF-16 without a mark": OFFICE.encode("utf-16-le"),
+    "big-endian UTF-16": f"\ufeff{OFFICE}".encode("utf-16-be"),
+    "UTF-32": OFFICE.encode("utf-32"),
     "sep": b"sep=;\r\n" + OFFICE.encode(),
     "separators at line ends": OFFICE.replace("\n", ";;\n").encode(),
     "blank lines": ("\n;;;\n" + OFFICE + ";;;\n\n").encode(),
@@ -64,6 +65,28 @@ def test_windows_1258_is_read_where_its_words_are_vietnamese():
     table = read_table(LAYOUT, text.encode("cp1258"))
     assert [row["name"] for row in table.rows] == ["Đô thị Hưng"]
     assert table.remarks == ["tệp dùng bảng mã cũ Windows-1258, đã đọc đủ dấu"]
+
+
+@pytest.mark.parametrize("padding", ["", " "])
+@pytest.mark.parametrize("begins", ["", "\ufeff", "\ufffd"])
+@pytest.mark.parametrize("end", ["\n", "\r\n", "\r"])
+def test_a_bad_byte_in_utf_8_is_named_with_its_row_at_any_length(padding, begins, end):
+    raw = (begins + CLEAN + padding).replace("\n", end).encode() + b"P2,\xff"
+    with pytest.raises(UnreadableFile, match="byte 0xFF") as refusal:
+        open_sheets("units.csv", raw)
+    assert refusal.value.line == 3
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+def test_utf_16_without_its_byte_order_mark_is_refused(encoding):
+    with pytest.raises(UnreadableFile, match=r"UTF-8|U\+0000"):
+        open_sheets("units.csv", OFFICE.encode(encoding))
+
+
+def test_utf_16_that_is_cut_off_is_refused_with_its_row():
+    with pytest.raises(UnreadableFile, match=r"UTF-16 \(gặp byte 0x50") as refusal:
+        open_sheets("units.csv", f"{OFFICE}P".encode("utf-16")[:-1])
+    assert refusal.value.line == 3
 
 
 def workbook(*rows, hidden=False):
