@@ -11,7 +11,7 @@ together. Beyond either limit, `TooSlow` is raised.
 """
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
@@ -29,7 +29,7 @@ __all__ = [
 
 
 CALL_SECONDS = 5.0
-"""`regex` counts the processor time of all threads, so under load one call gets less than this."""
+"""Processor time for one call."""
 BUDGET_SECONDS = 15.0
 """Processor time for all calls of one request or file that exceed their allowance."""
 ALLOWANCE_PER_CALL, ALLOWANCE_PER_CHARACTER = 200e-6, 2e-6
@@ -40,6 +40,8 @@ _HARMLESS_LENGTH = 8
 reading the clock would take longer than matching them."""
 _PAUSE = 0.02
 """Seconds added to the allowance for a second try, which keeps the GIL; the third releases it."""
+_WALL_TIME_MARGIN = 1.25
+"""Wall time per processor time at first, so that an idle machine need not repeat a try."""
 
 _WORD = r"[\p{L}\p{N}_]"
 _RE_EQUIVALENTS = {
@@ -116,12 +118,19 @@ def _run_with_limits[T](run: Callable[..., T], text: str | bytes, *arguments: ob
     for releases_gil, seconds in (False, allowance + _PAUSE), (True, CALL_SECONDS):
         if time_budget.spent > BUDGET_SECONDS:
             break
-        began = thread_time()
-        try:
-            with suppress(TimeoutError):
-                return run(*arguments, concurrent=releases_gil, timeout=seconds)
-        finally:
-            time_budget.spent += thread_time() - began
+        used, timeout = 0.0, seconds * _WALL_TIME_MARGIN
+        # `regex` counts wall time. A try that a busy machine cut short is repeated, and is free.
+        while used < seconds:
+            began = thread_time()
+            try:
+                result = run(*arguments, concurrent=releases_gil, timeout=timeout)
+            except TimeoutError:
+                used, timeout = thread_time() - began, timeout * 2
+                continue
+            if (used := thread_time() - began) > allowance:
+                time_budget.spent += used
+            return result
+        time_budget.spent += seconds
     raise TooSlow(text)
 
 

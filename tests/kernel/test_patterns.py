@@ -7,6 +7,7 @@ import sys
 from contextlib import suppress
 from importlib import import_module
 from threading import Thread
+from types import SimpleNamespace
 from unicodedata import normalize
 
 import pytest
@@ -83,6 +84,33 @@ def test_a_call_stops_at_its_limit_with_an_error_that_nobody_takes_for_another(u
     monkeypatch.setattr(patterns, "CALL_SECONDS", 0.01)
     with pytest.raises(patterns.TooSlow), suppress(OSError, ValueError, LedgerError):
         use(ENDLESS)
+
+
+def on_a_busy_machine(pattern, share):
+    """Return a pattern whose thread gets only a share of the wall time that `regex` counts."""
+
+    def search(*arguments, concurrent, timeout):
+        return pattern._regex.search(*arguments, concurrent=concurrent, timeout=timeout * share)
+
+    starved = patterns.Pattern(pattern.pattern)
+    starved._regex = SimpleNamespace(search=search)
+    return starved
+
+
+def test_load_on_the_machine_makes_no_text_too_slow_and_lets_no_endless_one_pass(monkeypatch):
+    monkeypatch.setattr(patterns, "CALL_SECONDS", 0.2)
+    starved = on_a_busy_machine(EXPONENTIAL, share=1e-4)
+    assert starved.search(SLOW) is None
+    with pytest.raises(patterns.TooSlow):
+        starved.search(ENDLESS)
+
+
+def test_load_on_the_machine_spends_no_budget(monkeypatch):
+    monkeypatch.setattr(patterns, "ALLOWANCE_PER_CALL", 1)
+    monkeypatch.setattr(patterns, "BUDGET_SECONDS", 0)
+    starved = on_a_busy_machine(EXPONENTIAL, share=1e-4)
+    with patterns.budget():
+        assert [starved.search(SLOW) for _ in range(3)] == [None] * 3
 
 
 def test_other_threads_run_while_a_slow_call_lasts(monkeypatch):
