@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 import xlsxwriter
 
+from ledger.kernel import patterns
 from ledger.tables import Answers, Column, Layout, open_sheets, read_table
 from ledger.tables.cells import a_code, a_day, a_measurement, a_text, points
 from ledger.tables.files import limits
@@ -87,6 +88,15 @@ def test_utf_16_that_is_cut_off_is_refused_with_its_row():
     with pytest.raises(UnreadableFile, match=r"UTF-16 \(gặp byte 0x50") as refusal:
         open_sheets("units.csv", f"{OFFICE}P".encode("utf-16")[:-1])
     assert refusal.value.line == 3
+
+
+@pytest.mark.parametrize("lines", [60, 1_000])
+@pytest.mark.parametrize(("delimiter", "other"), [(";", ","), (",", ";"), ("\t", ",")])
+def test_what_a_quoted_cell_holds_does_not_decide_the_separator(lines, delimiter, other):
+    note = f'việc ""một""{other} việc hai{other} việc ba\n' * lines
+    rows = ["unit", "note"], ["P1", f'"{note}"'], ["P2", "xong"]
+    (sheet,) = open_sheets("units.csv", "\n".join(map(delimiter.join, rows)).encode()).sheets
+    assert [row.cells[0] for row in sheet.rows] == ["unit", "P1", "P2"]
 
 
 def workbook(*rows, hidden=False):
@@ -205,6 +215,19 @@ def test_rows_are_counted_up_to_the_limit():
     assert len(open_sheets("units.csv", b"a\n\n\nb\nc\n", most_rows=3).sheets[0].rows) == 3
     with pytest.raises(UnreadableFile, match="có hơn 3 dòng"):
         open_sheets("units.csv", b"a\nb\nc\nd\n", most_rows=3)
+
+
+def test_too_many_rows_are_refused_as_such_and_not_as_too_slow(monkeypatch):
+    monkeypatch.setattr(patterns, "CALL_SECONDS", 0.01)
+    monkeypatch.setattr(patterns, "ALLOWANCE_PER_CHARACTER", 0)
+    with pytest.raises(UnreadableFile, match="có hơn 3 dòng"):
+        open_sheets("units.csv", b"a\n" * 5_000_000, most_rows=3)
+
+
+def test_endless_blank_lines_are_refused(monkeypatch):
+    monkeypatch.setattr(limits, "MOST_CELLS", 100)
+    with pytest.raises(UnreadableFile, match="có hơn 100 ô"):
+        open_sheets("units.csv", b"\n" * 101)
 
 
 @pytest.mark.parametrize(

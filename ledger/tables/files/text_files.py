@@ -1,18 +1,20 @@
 """Read text files of rows (CSV, TSV, «Unicode text») as offices and their programs save them."""
 
 import csv
+import io
 from collections import deque
 from collections.abc import Iterator
 
 from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
-from ledger.tables.files.limits import MOST_ROWS, SizeCounter, check_cells
+from ledger.tables.files.limits import MEGABYTE, MOST_ROWS, SizeCounter, check_cells
 from ledger.tables.files.sheets import Sheet, SheetRow, Sheets
 from ledger.text.decoding import decode
 
 _DELIMITERS = [",", ";", "\t"]
-_SAMPLE, _SAMPLE_LINES = 4_000, 40
-_LINE = re.compile(r"[^\r\n]+\r?\n?|\r\n?|\n")
+_SAMPLE = 4_000
+"""CleverCSV advises a sample for large files. One long word of 100,000 letters takes it 20 s."""
+_QUOTED_CELL = re.compile(r'(?<![^,;\t\r\n])"(?:[^"]++|"")*+"?')
 _SEP = re.compile(r'\s*"?sep=(.)"?[,;\t]*\r?\n?', re.IGNORECASE)  # Excel's first line «sep=;»
 
 
@@ -35,14 +37,15 @@ def _delimiter(text: str) -> str:
     """Return the separator of cells; a comma if the text has only one column."""
     from clevercsv import Detector  # noqa: PLC0415 — it takes 0.2 s, and most commands read no CSV
 
-    sample = "\n".join(text[:_SAMPLE].splitlines()[:_SAMPLE_LINES])
+    # Quoted cells are emptied. CleverCSV also tries dialects without quotes, so it takes the lines
+    # of a long cell for rows, even if it gets the whole file.
+    sample = _QUOTED_CELL.sub('""', text[:MEGABYTE])[:_SAMPLE]
     dialect = Detector().detect(sample, delimiters=_DELIMITERS)
     return (dialect and dialect.delimiter) or ","
 
 
 def _rows(text: str, delimiter: str, first_line: int, counting: SizeCounter) -> Iterator[SheetRow]:
-    lines = (line[0] for line in _LINE.finditer(text))
-    reader = csv.reader(lines, delimiter=delimiter, strict=True)
+    reader = csv.reader(io.StringIO(text, newline=""), delimiter=delimiter, strict=True)
     while True:
         begins = reader.line_num + first_line
         try:
@@ -56,6 +59,8 @@ def _rows(text: str, delimiter: str, first_line: int, counting: SizeCounter) -> 
         if "".join(cells).strip():
             counting.add(len(cells))
             yield SheetRow(begins, tuple(cells))
+        else:
+            counting.add(1, blank=True)
 
 
 def _describe_csv_error(error: csv.Error) -> str:
