@@ -130,6 +130,12 @@ def test_a_workbook_of_libreoffice_is_read_as_shown_with_its_errors():
     assert column(raw) == [240.5, 899.6, 1234.4, "97.25%", "#DIV/0!", "Err:502", "=…"]
 
 
+def test_an_error_with_a_translated_name_is_still_an_error():
+    error = 'table:formula="of:=1" office:value-type="string" calcext:value-type="error"'
+    assert column(ods((error, "#TÊN?"))) == ["#N/A"]
+    assert column(changed(xlsx(("#REF!", "0")), (b"#REF!", "#TÊN?".encode())))[1:] == ["#N/A"]
+
+
 def test_errors_and_formulas_without_a_value_are_faults_and_no_blanks():
     book = openpyxl.Workbook()
     for row in (

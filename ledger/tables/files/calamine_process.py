@@ -13,7 +13,7 @@ Text with raised or lowered parts is an object with its `runs`. A fraction that 
 at its end, or with too few decimals, is an object with its `number` and what is `shown`.
 After the rows of a sheet comes row 0, with what is struck out, hidden or merged in it.
 
-Calamine gives no formats, and returns errors and formulas without a value as empty text. So
+Calamine gives no formats, and returns formulas without a value as empty text. So
 these are read here: of .xlsx and .ods (ECMA-376, ODF), and with xlrd of .xls.
 Merged cells are read only of .xlsx and .xls.
 """
@@ -37,6 +37,7 @@ import xlrd
 from python_calamine import (
     CalamineError,
     CalamineWorkbook,
+    CellError,
     PasswordError,
     SheetTypeEnum,
     SheetVisibleEnum,
@@ -44,7 +45,7 @@ from python_calamine import (
 from xlrd.compdoc import CompDoc
 
 _Look = tuple[str, str]
-"""A cell's number format, and a text that replaces its value (such as #N/A); one is empty."""
+"""A cell's number format, and a text that replaces its value (such as 007); one is empty."""
 _Looks = Iterator[tuple[int, int, _Look]]
 """Row, column and look of the cells of a sheet that have one, counted from 0."""
 
@@ -59,7 +60,6 @@ _OFF = frozenset({"0", "false"})
 
 _UNCOMPUTED = "=…"
 _ERROR = re.compile(r"#[A-Z][A-Z0-9/_]*[!?]|#N/A|Err:\d+")
-_OTHER_ERROR = "#N/A"
 _BUILT_IN = {
     9: "0%", 10: "0.00%", **dict.fromkeys((1, 3, 5, 6, 37, 38, 41, 42), "0"),
     **dict.fromkeys((2, 4, 7, 8, 39, 40, 43, 44), "0.00"),
@@ -116,6 +116,8 @@ def _round_half_up(number: Decimal, places: int) -> Decimal:
 
 def _encode_cell(cell: object, look: _Look | None) -> object:
     """Return a cell in the JSON form that the module's docstring describes."""
+    if isinstance(cell, CellError):  # the readers of cells know no translated error names
+        return cell.value if _ERROR.fullmatch(cell.value) else "#N/A"
     code, text = look or ("", "")
     if text:
         return {_RUNS: json.loads(text)} if code == _RUNS else text
@@ -267,8 +269,8 @@ def _xlsx_shifted(text: Element) -> _Look | None:
     return _RUNS, json.dumps([(text.findtext("{*}t", ""), ""), *runs])
 
 
-# Signs of a look in a sheet's XML: raised or lowered text, a formula, an error, something hidden.
-_NOT_PLAIN = re.compile(rb"""vertAlign|[<:]f[\s/>]|t=["']e["']|hidden=["'][1t]""")
+# Signs of a look in a sheet's XML: raised or lowered text, a formula, something hidden.
+_NOT_PLAIN = re.compile(rb"""vertAlign|[<:]f[\s/>]|hidden=["'][1t]""")
 _EMPTY_ROWS = re.compile(
     rb"""(?:<row r="(?![^<>]*hidden=["'][1t])[^<>]*+"""
     rb"(?:(?<=/)>|>(?:<c [^<>]*+(?<=/)>)*+</row>)){1,999}(?=<row r=|</sheetData>)"
@@ -320,8 +322,6 @@ def _xlsx_look(
     """Return the look of a cell; `no_results` are what is stored for a formula never computed."""
     children = {_local(child.tag): child.text for child in cell}
     kind, value = cell.get("t"), children.get("v") or ""
-    if kind == "e":  # an error
-        return "", value if _ERROR.fullmatch(value) else _OTHER_ERROR
     if kind == "s":  # the value is an index into the shared strings
         return shifted_texts.get(value)
     if "is" in children:  # an inline string
@@ -420,8 +420,8 @@ def _ods_look(cell: Element) -> _Look | None:
     lines = ["".join(child.itertext()) for child in cell if _local(child.tag) == "p"]
     attributes = _attributes(cell)
     text = "".join(lines).strip()
-    if "error" in kinds or ("formula" in attributes and _ERROR.fullmatch(text)):
-        return "", text if _ERROR.fullmatch(text) else _OTHER_ERROR
+    if "formula" in attributes and _ERROR.fullmatch(text):
+        return "", text  # an error that is stored as the number 0, which calamine would return
     if (
         "formula" in attributes
         and not lines
@@ -482,9 +482,7 @@ def _xls_sheet(book: xlrd.Book, sheet: xlrd.sheet.Sheet, looks: Mapping[int, _Lo
             font = book.xf_list[cell.xf_index].font_index
             if font in struck:
                 yield row, column, _STRUCK
-            if cell.ctype == xlrd.XL_CELL_ERROR:
-                yield row, column, ("", xlrd.error_text_from_code.get(cell.value, _OTHER_ERROR))
-            elif changes := sheet.rich_text_runlist_map.get((row, column)):
+            if changes := sheet.rich_text_runlist_map.get((row, column)):
                 if look := _xls_shifted(book, cell.value, [(0, font), *changes]):
                     yield row, column, look
             elif cell.xf_index in looks:
@@ -563,7 +561,7 @@ def main(memory: int, seconds: int) -> None:
         except CalamineError:
             book = CalamineWorkbook.from_filelike(_without_dimensions(raw))
             sheet = book.get_sheet_by_name(metadata.name, load_merged_cells=has_merges)
-        rows = sheet.to_python(skip_empty_area=True) if sheet.start else []
+        rows = sheet.to_python(skip_empty_area=True, preserve_errors=True) if sheet.start else []
         marks = _write_sheet(nth, rows, *(sheet.start or (0, 0)), looks[metadata.name])
         _write_line([nth, 0, [*marks, sheet.merged_cell_ranges if has_merges else []]])
 
