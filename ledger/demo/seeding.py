@@ -12,7 +12,8 @@ parameter of `ledger.advance` would be open to the service's role too. No cosign
 backdated: the log proves only that the events existed on the day of loading.
 
 The running season counts its days from the day of loading, so some weeks later its duties are
-overdue. The season 2024 stays open, because programs for earlier releases record into it.
+overdue. The season 2024 stays open, so that visitors can try commands on a finished year that a
+closed season would refuse.
 """
 
 from collections.abc import Callable

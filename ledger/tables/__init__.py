@@ -23,9 +23,7 @@ the table's `faults`. This package records no events.
 Commands and pages share these readers, so a file means the same everywhere. Every reader follows
 three rules. A cell with a figure or a name is taken, used as a check, or reported as left out. An
 ambiguity is a question, never a guess. A person can overrule the reading (`overruling`), because no
-set of rules reads every office's tables correctly. An unread column with figures is a question on a
-page, but only a warning in a command, because earlier releases accepted such files. Scanned tables
-are not read.
+set of rules reads every office's tables correctly. Scanned tables are not read.
 """
 
 from ledger.tables.answers import Answers

@@ -175,7 +175,7 @@ def test_every_role_finds_work_and_none_is_overdue(whole):
 
 
 @pytest.mark.slow
-def test_the_finished_season_still_takes_what_earlier_programs_record(postgres, template):
+def test_the_finished_season_still_takes_what_visitors_record(postgres, template):
     body = ACTIONS["year.register-model"].body(
         kind="MODEL", title="Một cửa không giấy", sent_to=["COUNCIL"], on="2024-01-22"
     )
