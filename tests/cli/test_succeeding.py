@@ -236,7 +236,7 @@ def test_a_successor_logs_promises_hold_up_to_the_lowest_later_restore(
     status, report, _ = verify_with_broken_promise(office.before + last_shared + 1)
     assert status == 0, report
     status, report, _ = verify_with_broken_promise(office.before + last_shared)
-    assert status != 0, report
+    assert status == 4, report
     assert report.count("không phải mục đã hứa") == 1, report
 
 
