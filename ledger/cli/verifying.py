@@ -15,9 +15,9 @@ from typing import Annotated
 import psycopg
 import typer
 
-from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, TAMPERED, VERDICTS
+from ledger.audit.evidence.findings import ERASED, GRAVEST_FIRST, SOUND, VERDICTS
 from ledger.audit.verification import Request, VerificationResult, verify_ledger
-from ledger.audit.verification.finding import REMARK, SIGNED, verdict_line
+from ledger.audit.verification.finding import REMARK, verdict_line
 from ledger.cli.console import complain, say, tr
 from ledger.cli.evidence import (
     Bundle,
@@ -39,9 +39,9 @@ from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated, message_of
 from ledger.kernel.system_errors import describe_os_error
 from ledger.log.alarm import CannotRun
-from ledger.operations.bootstrap import addresses, keyring
+from ledger.operations.bootstrap import addresses
 from ledger.operations.bootstrap.verdicts import verify_and_note
-from ledger.operations.bootstrap.verification_request import verification_request
+from ledger.operations.bootstrap.verification_request import quick_request, verification_request
 from ledger.operations.hosting.outcomes import note_outcome
 from ledger.settings import Settings
 
@@ -101,10 +101,7 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
     try:
         with addresses(settings, there=True, despite_damage=True) as urls:
             if quick:
-                apps = keyring(settings).known_app_keys()
-                request = Request(
-                    conninfo=urls.owner, apps=apps, quick=True, always_check_form=True
-                )
+                request = quick_request(settings, urls.owner)
                 outcome = verify_and_note(settings, request).result
             else:
                 request = verification_request(
@@ -121,7 +118,7 @@ def verify_command(  # noqa: PLR0913, PLR0917 — each is an option
             say(finding.as_json())
     else:
         say_lines(_report_lines(request, outcome, show_all=not is_brief(whole=whole)))
-        _say_verdict(settings, outcome, is_own=not (policy or pin))
+        _warn_of_stored_failure(settings)
     if save and outcome.code in {SOUND, ERASED}:
         _save_checkpoint(save, outcome, replace=replace)
     raise typer.Exit(outcome.code)
@@ -155,19 +152,14 @@ def _verify(
         return verify_ledger(request, progress)
 
 
-def _say_verdict(settings: Settings, result: VerificationResult, *, is_own: bool) -> None:
-    """Warn that a stored failure blocks exports, or that public keys may just be missing."""
-    verdict = VerdictFile(settings.log_home).read()
-    is_unsigned = any(f.check == SIGNED and f.code == TAMPERED for f in result.findings)
-    if verdict.failures:
+def _warn_of_stored_failure(settings: Settings) -> None:
+    if VerdictFile(settings.log_home).read().failures:
         complain(
             phrase(
                 "Sổ ngừng xuất số liệu cho đến khi qua một lần kiểm chứng toàn bộ; {advice}",
                 advice=WHAT_TO_DO,
             )
         )
-    elif is_own and is_unsigned and not verdict.losses:
-        complain(tr("CHÚ Ý: có thể máy này chỉ thiếu khóa công khai (các tệp app*.vkey)"))
 
 
 def note_verdict(settings: Settings, result: VerificationResult) -> None:

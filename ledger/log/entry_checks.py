@@ -103,11 +103,17 @@ class Trust(NamedTuple):
     reigns: tuple[Reign, ...] = ()
     """In order. Before the first, any known key may sign except those of the later reigns."""
 
-    def may_sign(self, key_id: str, position: int) -> bool:
-        """Say whether a key may have signed an event, according to the recorded key changes."""
+    def reigning_key(self, position: int) -> str | None:
+        """Return the id of the key that had to sign an event; None before the first reign."""
         for reign in reversed(self.reigns):
             if reign.first <= position:
-                return key_id == reign.key_id
+                return reign.key_id
+        return None
+
+    def may_sign(self, key_id: str, position: int) -> bool:
+        """Say whether a key may have signed an event, according to the recorded key changes."""
+        if (reigning_key := self.reigning_key(position)) is not None:
+            return key_id == reigning_key
         return all(key_id != reign.key_id for reign in self.reigns[1:])
 
 

@@ -74,13 +74,14 @@ def signed_by_wrong_key(
 ) -> Iterator[tuple[int, str]]:
     """Yield the events after a position that were signed by a known key which was not in use then.
 
-    Events signed by an unknown key are reported when their signature is checked.
+    The reign of an unknown key is skipped: its end cannot be told, since the announcement of the
+    next key cannot be verified.
     """
     for index, reign in enumerate(trust.reigns):
         is_current = index == len(trust.reigns) - 1
         first = max(reign.first, after + 1)
         last = LAST_POSITION if is_current else trust.reigns[index + 1].first - 1
-        if first > last:
+        if first > last or reign.key_id not in trust.apps:
             continue
         parameters = (*_KEY, first, last, reign.key_id.encode())
         rows = connection.execute(_SIGNED_BY_OTHERS, parameters).fetchall()

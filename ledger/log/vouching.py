@@ -229,12 +229,9 @@ class LogEvidence(OutsideEvidence):
         trust = self._trust
         if entry.k not in trust.apps or not trust.may_sign(entry.k, position):
             self._trust = trust = self._read_trust(connection)  # a key may have been replaced
-        reigning_key = next(
-            (reign.key_id for reign in reversed(trust.reigns) if reign.first <= position), None
-        )
         if entry.k not in trust.apps:
             # An unknown signer is a forger only if this host has the key that had to sign.
-            return False if reigning_key in trust.apps else None
+            return False if trust.reigning_key(position) in trust.apps else None
         # A key may sign only during its reign. But a host with only the newest key cannot follow
         # the announcements and knows no reign of that key; then the signature alone decides.
         is_out_of_turn = not trust.may_sign(entry.k, position)

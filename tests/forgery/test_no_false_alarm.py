@@ -1,21 +1,25 @@
 """A sound ledger gets no verdict, whatever its age; a host reads what its log or keys confirm."""
 
 import shutil
+from dataclasses import replace
 
 import psycopg
 import pytest
 
 from ledger.journal.checking.checked_reads import UnknownSigner
 from ledger.journal.checking.damage_scan import all_damage
-from ledger.journal.checking.verdict import FILE_NAME
+from ledger.journal.checking.verdict import FILE_NAME, VerdictFile
+from ledger.log.beginning import APP_LINE
 from ledger.operations.backup.files import unpack
 from ledger.operations.bootstrap import prepare
 from ledger.operations.bootstrap.read_check import configured_read_check
+from ledger.proofs.merkle.tree import leaf_hash
+from ledger.proofs.signing.entry import Entry
 from ledger.public import explanation
 from ledger.settings import Settings
 from tests import server
 from tests.forgery.conftest import SOUND, verdict
-from tests.forgery.forgeries import FORGERIES
+from tests.forgery.forgeries import FORGERIES, Forgery
 from tests.forgery.reading import Reader, adjust
 from tests.format_1.conftest import Stored
 from tests.format_2.conftest import kept, load, opened
@@ -75,16 +79,14 @@ def test_no_stored_format_raises_an_alarm_on_any_host(
             assert not (place.data / FILE_NAME).exists(), name
 
 
-def test_a_missing_key_is_named_and_gives_no_verdict_although_verify_reports_it(
-    place, thidua, tmp_path
-):
+def test_a_missing_key_is_named_and_gives_no_verdict(place, thidua, tmp_path):
     old_keys = [*place.data.glob("keys/app-*.vkey")]
     place = host(place, tmp_path / "host", ("log", "keys/app-*"))
     status, printed, complained = thidua(place, "explain", "2024", "PX07")
     assert (status, printed) == (2, "")
     assert any(key.read_text().split("+")[1] in complained for key in old_keys)
     assert "thiếu khóa công khai" in thidua(place, "log", "status")[1]
-    assert [thidua(place, "verify")[0], thidua(place, "rebuild")[0]] == [1, 2]
+    assert [thidua(place, "verify")[0], thidua(place, "rebuild")[0]] == [2, 2]
     assert verdict(place).code is None
     FORGERIES["read-model row"].commit(place.owner)  # the missing key hides nothing else
     assert (thidua(place, "verify")[0], verdict(place).code) == (1, "failed")
@@ -93,6 +95,51 @@ def test_a_missing_key_is_named_and_gives_no_verdict_although_verify_reports_it(
     assert thidua(place, "rebuild")[0] == 0
     assert (thidua(place, "verify")[0], verdict(place).code) == (SOUND, None)
     assert "897,50" in thidua(place, "explain", "2024", "PX07")[1]
+
+
+@pytest.mark.parametrize("lacking", [("keys",), ("keys", "log"), ("keys/app-*",)], ids=" ".join)
+def test_without_a_public_key_verify_is_inconclusive_and_names_the_key(
+    place, thidua, tmp_path, lacking
+):
+    (old_key,) = place.data.glob("keys/app-*.vkey")
+    place = host(place, tmp_path / "host", lacking)
+    for options in ((), ("--quick",)):
+        status, report, _ = thidua(place, "verify", *options)
+        assert status == 2, report
+        assert old_key.read_text().split("+")[1] in report
+    assert verdict(place).code is None
+
+
+def test_an_inconclusive_verification_does_not_clear_a_failure(place, thidua, tmp_path):
+    VerdictFile(place.data).note_failures([("read models", "sai")])
+    place = host(place, tmp_path / "host", ["keys"])
+    assert (thidua(place, "verify")[0], verdict(place).code) == (2, "failed")
+
+
+@pytest.mark.parametrize("lacking", [(), ("keys",), ("log",)], ids=["nothing", "keys", "log"])
+@pytest.mark.parametrize(("forged", "code"), [("sig", 1), ("k", 3)], ids=["signature", "key"])
+def test_a_forged_entry_that_is_not_logged_yet_has_one_verdict_whatever_the_host_lacks(
+    place, reader, thidua, tmp_path, lacking, forged, code
+):
+    adjust(reader.ledger, "PX07")
+    with psycopg.connect(place.owner) as connection:
+        position, data = connection.execute(
+            "select position, entry from ledger.entries order by 1 desc limit 1"
+        ).fetchone()
+    entry = replace(Entry.parse(data), **{forged: {"sig": bytes(64), "k": "0badc0de"}[forged]})
+    update = "update ledger.entries set entry = %s, leaf = %s where position = %s"
+    Forgery(lambda _: [(update, (entry.bytes, leaf_hash(entry.bytes), position))]).commit(
+        place.owner
+    )
+    place = host(place, tmp_path / "host", [*lacking, "promises"])
+    assert [thidua(place, "verify")[0], thidua(place, "verify", "--quick")[0]] == [code, code]
+
+
+def test_signatures_by_a_key_outside_the_given_policy_are_not_trusted(place, thidua, tmp_path):
+    lines = (place.data / "log/policy").read_text().splitlines(keepends=True)
+    policy = tmp_path / "policy"
+    policy.write_text("".join(line for line in lines if not line.startswith(APP_LINE)))
+    assert (thidua(place, "verify", "--policy", policy)[0], verdict(place).code) == (3, None)
 
 
 def test_a_host_that_can_check_nothing_serves_no_event_of_a_strangers_key(place, thidua, tmp_path):

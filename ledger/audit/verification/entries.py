@@ -16,7 +16,7 @@ from typing import NamedTuple
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
-from ledger.audit.verification.finding import at_event
+from ledger.audit.verification.finding import FOREIGN_KEY, MISSING_KEY, Discrepancy, at_event
 from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both
 from ledger.log.entry_checks import Trust
@@ -64,6 +64,24 @@ def known_keys(trust: Trust, apps: Sequence[VerifierKey]) -> dict[str, tuple[byt
     return trusted_keys | configured_keys
 
 
+def unknown_key_finding(key_id: str, first: int, trust: Trust, *, has_policy: bool) -> Discrepancy:
+    """Report a key that signed from position `first` on, and that this host does not have.
+
+    The key is foreign if `trust`, which includes the policy's keys, rules it out.
+    """
+    if key_id not in trust.apps and (has_policy or trust.reigning_key(first) in trust.apps):
+        says = both(
+            f"mục ký bằng khóa {key_id}, không phải khóa nào của ứng dụng được biết",
+            f"The entry is signed by the unknown key {key_id}.",
+        )
+        return Discrepancy(FOREIGN_KEY, at_event(first), says)
+    says = both(
+        f"máy này thiếu khóa công khai {key_id}; hãy chép các tệp app*.vkey vào thư mục khóa",
+        f"This host lacks the public key {key_id}. Copy the files app*.vkey to the key directory.",
+    )
+    return Discrepancy(MISSING_KEY, at_event(first), says)
+
+
 NOT_BEGUN = (
     "{} sự kiện ghi từ trước chưa có mục ký; người quản trị chạy «thidua log begin --as "
     "NGƯỜI:CƠ_QUAN:ADMIN» rồi mới ghi tiếp được"
@@ -93,7 +111,8 @@ def signed_entry_faults(
 ) -> Iterator[str]:
     """Yield what is wrong with the entry of a row; `previous` is the stream's previous leaf.
 
-    `keys` are the application's keys by id: the public key, and the origin of its log.
+    `keys` are the application's keys by id: the public key, and the origin of its log. A key
+    that is not among them is reported once for all its entries, by `unknown_key_finding`.
     """
     if row.entry is None:
         yield both("sự kiện không có mục ký", "The event has no signed entry.")
@@ -106,12 +125,7 @@ def signed_entry_faults(
         yield str(malformed)
         return
     public, origin = keys.get(entry.k, (b"", ""))
-    if not public:
-        yield both(
-            f"mục ký bằng khóa {entry.k}, không phải khóa nào của ứng dụng được biết",
-            f"The entry is signed by the unknown key {entry.k}.",
-        )
-    elif not verify_fn(public, Entry.message_of(origin, row.entry), entry.sig):
+    if public and not verify_fn(public, Entry.message_of(origin, row.entry), entry.sig):
         yield both("chữ ký của ứng dụng trên mục ký sai", "The entry's signature is wrong.")
     if entry.p != previous:
         yield both(

@@ -16,6 +16,10 @@ UNCHECKABLE = "cannot be checked"
 """Something is missing that is needed to decide."""
 TRUST = "trust"
 """A published checkpoint lacks signatures of the log or its witnesses."""
+MISSING_KEY = "missing key"
+"""This host lacks the public key of some entries, which may well be the ledger's own."""
+FOREIGN_KEY = "foreign key"
+"""Some entries are signed by a key that the verifier has reason not to trust."""
 FORK = "fork"
 """The ledger does not continue a history that was signed, cosigned, promised or kept."""
 TIMES = "times"
@@ -31,7 +35,9 @@ _CODES = {
     REGULATION: codes.UNDECIDED,
     UNCHECKABLE: codes.UNDECIDED,
     CLOCK: codes.UNDECIDED,
+    MISSING_KEY: codes.UNDECIDED,
     TRUST: codes.UNTRUSTED,
+    FOREIGN_KEY: codes.UNTRUSTED,
     FORK: codes.FORKED,
     ERASED: codes.ERASED,
 }
@@ -78,9 +84,10 @@ class Discrepancy(NamedTuple):
     def blocks_startup(self) -> bool:
         """Return whether the service must not start.
 
-        It may start if the ledger is sound and only the program ships another regulation.
+        It may start if the ledger is sound and only the program ships another regulation. It may
+        also start with unknown keys, because each read refuses the events that it cannot check.
         """
-        return self.check != REGULATION
+        return self.check not in {REGULATION, MISSING_KEY, FOREIGN_KEY}
 
     @property
     def line(self) -> str:

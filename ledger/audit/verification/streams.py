@@ -113,8 +113,6 @@ _LAST_BEFORE = (
     " min(originator_version) - 1 from ledger.events where notification_id > %s group by 1)"
 )
 """Selects, for each stream with events after a position, its last entry before those events."""
-EXCUSED_KEY = b"excused"
-"""Takes the place of a public key that is missing, if its signatures are to be accepted."""
 _NO_LEAF = bytes(HASH_BYTES)
 _SET_TEMP_BUFFERS = "set temp_buffers = '128MB'"  # a million events give some 150 MB of rows
 _BULK_PLAN = (
@@ -478,7 +476,7 @@ class VerificationPass:
             key_id.encode(): (key, message_over(b"", origin))
             for key_id, (key, origin) in self.keys.items()
         }
-        check_signature = self._verify
+        check_signature = self.verify or _accept
 
         def is_valid(signature: Signature | None) -> bool:
             if signature is None:
@@ -490,14 +488,6 @@ class VerificationPass:
             return check_signature(public_key, message_prefix + message, signature_bytes)
 
         return is_valid
-
-    @property
-    def _verify(self) -> Verify:
-        """The function that verifies signatures. It accepts any signature of an excused key."""
-        verify = self.verify or _accept
-        if all(public != EXCUSED_KEY for public, _ in self.keys.values()):
-            return verify
-        return lambda public, message, sig: public == EXCUSED_KEY or verify(public, message, sig)
 
     def _read_if_sound(self, rows: Sequence[_CheckedRow]) -> list[AnyRecorded] | None:
         """Fast path: mark and return a faultless stream's events; else None, marking nothing.
@@ -533,7 +523,7 @@ class VerificationPass:
             entry_faults: list[Discrepancy] = []
             if self.has_entries and not has_valid_entry:
                 entry_faults = self._entry_faults(row, key, previous_leaf)
-            is_canonical = signature_proves_form and not entry_faults
+            is_canonical = signature_proves_form and has_valid_entry
             faults, recorded = read_row(
                 position, stream, version, topic, state, recorded_at, day, is_signed=is_canonical
             )
@@ -552,7 +542,7 @@ class VerificationPass:
                     )  # fmt: skip
                 elif recorded.commitment is not None:  # `erasable_parts.py` compares it later
                     marks.put_event_commitment(position, recorded.commitment)
-            is_sound = leaf is not None and not faults
+            is_sound = has_valid_entry and not faults
             marks.put(position, leaf or _NO_LEAF, recorded_at, command, sound=is_sound)
             if faults:
                 outcome.add(faults)
@@ -568,7 +558,7 @@ class VerificationPass:
         )
         return [
             Discrepancy(SIGNED, at_event(position), says)
-            for says in signed_entry_faults(signed_row, previous, self.keys, self._verify)
+            for says in signed_entry_faults(signed_row, previous, self.keys, self.verify or _accept)
         ]
 
     def _try_replay(

@@ -71,6 +71,7 @@ from ledger.audit.verification.entries import (
     known_keys,
     stray_entries_and_keys,
     trust_in_keys,
+    unknown_key_finding,
 )
 from ledger.audit.verification.erasable_parts import check_parts, mark_part_commitments
 from ledger.audit.verification.files import check_files, check_named_files
@@ -105,12 +106,12 @@ from ledger.audit.verification.rows import (
 )
 from ledger.audit.verification.streams import (
     CONTENT_ERRORS,
-    EXCUSED_KEY,
     PassOutcome,
     VerificationPass,
 )
 from ledger.audit.verification.tree import KeptTree, PublishedTiles, check_tree
 from ledger.english.phrases import phrase
+from ledger.journal.checking.known_keys import other_signers
 from ledger.journal.event_rows import last_position
 from ledger.journal.mapper import decode
 from ledger.journal.server.connecting import connect, is_standby
@@ -154,6 +155,12 @@ class Request:
     conninfo: str
     apps: Sequence[VerifierKey]
     """The application's public keys, from outside the database."""
+    policy_apps: Sequence[VerifierKey] | None = None
+    """The application's keys that the policy names; None if no policy speaks of them.
+
+    They check the signatures whose key `apps` lacks, so that deleting a key hides no forgery. The
+    result is then undecided at best: whoever can write the log's directory can add to its policy.
+    """
     view: LogView | None = None
     """The published log. None: the ledger is verified by itself."""
     promises: Path | None = None
@@ -172,8 +179,6 @@ class Request:
     """Whether events with a valid signature are checked for canonical JSON, too."""
     quick: bool = False
     """Whether only the order, the commands, the regulations and the last events are checked."""
-    excused_keys: Collection[str] = ()
-    """Ids of keys whose signatures are accepted unchecked if their public key is missing."""
     lost_streams: Collection[str] = ()
     """Streams whose loss was accepted: their rows are checked, but they are in no read model."""
     processes: int = field(default_factory=lambda: os.cpu_count() or 1)
@@ -310,16 +315,20 @@ class _Snapshot:
         """The numbers of unsigned events and of all events; None if the first event is signed."""
         self.erasure_orders = erasure_orders_by_position(connection)
         self.trust = trust_in_keys(connection, request.apps)
-        self.event_pass = self._build_event_pass()
+        self.unknown_signers = other_signers(connection, self.trust.apps, after)
+        apps = request.apps
+        if self.unknown_signers and request.policy_apps:
+            apps = [*request.policy_apps, *apps]
+            self.trust = trust_in_keys(connection, apps)
+        self.event_pass = self._build_event_pass(apps)
 
-    def _build_event_pass(self) -> VerificationPass:
+    def _build_event_pass(self, apps: Sequence[VerifierKey]) -> VerificationPass:
         request = self.request
         unsigned_count, event_count = self.without_entry or (0, 0)
-        placeholder_keys = dict.fromkeys(request.excused_keys, (EXCUSED_KEY, ""))
         return VerificationPass(
             request.conninfo,
             self.marks,
-            keys=placeholder_keys | known_keys(self.trust, request.apps),
+            keys=known_keys(self.trust, apps),
             verify=request.verify_fn if request.signatures else None,
             erasure_orders=self.erasure_orders,
             has_entries=self.without_entry is None or unsigned_count < event_count,
@@ -392,13 +401,9 @@ class _Snapshot:
         tiles = None
         if self.request.view and trusted_tree and marks.after <= trusted_tree.size <= marks.upto:
             tiles = PublishedTiles(self.request.view, trusted_tree.size, marks.after)
-        # Without all public keys, the announced key changes cannot be followed, so it is unknown
-        # which key had to sign an entry.
-        lacks_keys = not self.trust.apps.keys() >= {*self.request.excused_keys}
         entry_faults = list(stray_entries_and_keys(connection))
         for position, says in signed_by_wrong_key(connection, self.trust, marks.after):
-            if not lacks_keys:
-                entry_faults.append((at_event(position), says))
+            entry_faults.append((at_event(position), says))
         is_full_run = not self.request.quick
         return _OtherTables(
             order=[*check_order(connection, self.head, self.verified_tree.size)],
@@ -429,6 +434,9 @@ class _Snapshot:
             check = UNCHECKABLE if self.request.view else SIGNED
             _, event_count = self.without_entry
             yield Discrepancy(check, WHOLE_LEDGER, NOT_BEGUN.format(event_count))
+        has_policy = self.request.policy_apps is not None
+        for key_id, first in self.unknown_signers.items():
+            yield unknown_key_finding(key_id, first, self.trust, has_policy=has_policy)
         yield from outcome.findings
         if outcome.omitted_count:
             yield Discrepancy(

@@ -28,7 +28,10 @@ _SIGNERS_AT_UPGRADE = (
     " from ledger.keys_announced k"
 )
 _LAST_SIGNER = f"select {_SIGNER} from ledger.entries order by position desc limit 1"
-_SIGNERS = f"select distinct {_SIGNER} from ledger.entries"
+_OTHER_SIGNERS = (
+    f"select {_SIGNER}, min(position) from ledger.entries"
+    f" where position > %s and {_SIGNER} <> all(%s) group by 1 order by 2"
+)
 _HAS_SIGNED = f"select exists (select from ledger.entries where {_SIGNER} = %s)"
 
 
@@ -104,9 +107,15 @@ def has_signed(connection: Connection[Any], signer_id: str) -> bool:
     return cursor.execute(_HAS_SIGNED, (signer_id,)).fetchone() == (True,)
 
 
-def signers(connection: Connection[Any]) -> set[str]:
-    """Return the ids of the keys that entries name as their signers."""
-    return {k for (k,) in connection.cursor(row_factory=tuple_row).execute(_SIGNERS)}
+def other_signers(
+    connection: Connection[Any], key_ids: Collection[str], after: int
+) -> dict[str, int]:
+    """Return the signers after a position that are not in `key_ids`, with their first position.
+
+    Entries that are too malformed to name a key are left out.
+    """
+    rows = connection.cursor(row_factory=tuple_row).execute(_OTHER_SIGNERS, (after, [*key_ids]))
+    return {signer: first for signer, first in rows if signer and signer.isalnum()}
 
 
 def key_required_instead(

@@ -15,14 +15,13 @@ from typing import NamedTuple
 
 import psycopg
 
-from ledger.audit.evidence.findings import FORKED, TAMPERED
+from ledger.audit.evidence.findings import FORKED, TAMPERED, UNDECIDED
 from ledger.audit.verification import Discrepancy, Request, VerificationResult, verify_ledger
-from ledger.audit.verification.finding import SIGNED, TIMES
+from ledger.audit.verification.finding import FOREIGN_KEY, MISSING_KEY, SIGNED, TIMES
 from ledger.audit.verification.verifier import NOT_REBUILT_REMARK, READ_ONLY_REMARK, Report
 from ledger.english.phrases import phrase
 from ledger.journal.checking.checked_reads import CheckedReads, UnknownSigner
 from ledger.journal.checking.damage_scan import all_damage
-from ledger.journal.checking.known_keys import signers
 from ledger.journal.checking.verdict import VerdictLine
 from ledger.journal.migrations import EditedMigration, needs_migration
 from ledger.journal.server.connecting import connect
@@ -67,13 +66,14 @@ def verify_and_note(
         damages = _scan(checked_reads, request.conninfo)
         losses = losses & damages.keys()
     request = replace(request, lost_streams=losses)
-    result = judged_result = verify_ledger(request, report)
+    result = verify_ledger(request, report)
     findings = _tampering(result.findings)
-    # Something new failed: find the damaged data, and discount failures for lack of a public key.
-    if findings.keys() - before.findings:
+    has_unknown_keys = any(f.check in {MISSING_KEY, FOREIGN_KEY} for f in result.findings)
+    # Find the damaged data. The scan also tells whether an unknown key is provably a forger's.
+    if has_unknown_keys or findings.keys() - before.findings:
         damages = damages or _scan(checked_reads, request.conninfo)
-        judged_result = _despite_missing_keys(request, result)
-        findings = _tampering(judged_result.findings)
+        if _predates_signing(request.conninfo):
+            findings = {subject: f for subject, f in findings.items() if f.check != SIGNED}
     accepted_subjects = before.findings | before.losses
     tampering = {
         subject: finding
@@ -83,7 +83,9 @@ def verify_and_note(
     checked_reads.verdicts.note_failures(
         ((subject, finding.says) for subject, finding in tampering.items()), before.length
     )
-    has_passed = is_full and _may_clear_verdict(judged_result) and not tampering
+    if result.code == UNDECIDED:
+        result.findings += tampering.values()  # the scan has decided
+    has_passed = is_full and _may_clear_verdict(result) and not tampering
     if has_passed and (before.failures or losses != before.losses):
         pass_line = VerdictLine(
             kind="passed",
@@ -98,7 +100,8 @@ def verify_and_note(
 def _may_clear_verdict(result: VerificationResult) -> bool:
     """Return whether a verification saw events, skipped no check and found no fork of the log."""
     has_skipped_checks = not {READ_ONLY_REMARK, NOT_REBUILT_REMARK}.isdisjoint(result.remarks)
-    return bool(result.events) and not has_skipped_checks and result.code != FORKED
+    lacks_keys = any(finding.check == MISSING_KEY for finding in result.findings)
+    return bool(result.events) and not (has_skipped_checks or lacks_keys or result.code == FORKED)
 
 
 def verify_unattended(
@@ -139,17 +142,7 @@ def _scan(checked_reads: CheckedReads, owner: str) -> dict[str, Discrepancy]:
     return {damage.subject: Discrepancy(SIGNED, damage.subject, str(damage)) for damage in proven}
 
 
-def _despite_missing_keys(request: Request, result: VerificationResult) -> VerificationResult:
-    """Return the result without the findings that only a missing public key causes.
-
-    Whether an unknown key is missing or a stranger's is left to `_scan`, which judges as reads do.
-    """
-    if not any(finding.check == SIGNED for finding in result.findings):
-        return result
-    with connect(request.conninfo) as connection:
-        key_ids = signers(connection)
-    if not key_ids:  # the ledger is from before entries were signed
-        return replace(result, findings=[f for f in result.findings if f.check != SIGNED])
-    if key_ids <= {key.key_id.hex() for key in request.apps}:
-        return result
-    return verify_ledger(replace(request, excused_keys=key_ids))
+def _predates_signing(owner: str) -> bool:
+    """Return whether no event has an entry, as in a ledger from before entries were signed."""
+    with connect(owner) as connection:
+        return connection.execute("select from ledger.entries limit 1").fetchone() is None

@@ -6,6 +6,7 @@ The promises file lists, outside the database, the events that were confirmed to
 """
 
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 
 from ledger.audit.evidence.checkpoint_checks import parse_trust
@@ -35,17 +36,30 @@ def verification_request(
     apps = keyring(settings).known_app_keys()
     text = policy.read_bytes() if policy else view.policy_text()
     trust = None if text is None else _parse_file(policy, parse_trust, text, verify)
+    policy_apps = (trust and trust.apps) or None  # the log's own policy may name none
     if policy and trust:
-        apps = trust.apps
+        apps = policy_apps = trust.apps
     return Request(
         conninfo=owner,
         apps=apps,
+        policy_apps=policy_apps,
         view=view,
         promises=promise_file(settings),
         policy=trust.policy if trust else None,
         pins=[pin] if pin else [],
         since=_parse_file(since, Note.parse, since.read_bytes()) if since else None,
         signatures=signatures,
+    )
+
+
+def quick_request(settings: Settings, owner: str) -> Request:
+    """Return the request to check only the last events, which needs nothing of the log."""
+    apps = keyring(settings).known_app_keys()
+    policy_apps = None
+    with suppress(MerkleError, OSError):  # a full verification reports an unreadable policy
+        policy_apps = verification_request(settings, owner).policy_apps
+    return Request(
+        conninfo=owner, apps=apps, policy_apps=policy_apps, quick=True, always_check_form=True
     )
 
 

@@ -12,6 +12,7 @@ import pytest
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.unit import Unit
 from ledger.audit.verification import QUICK_TAIL, SIGNED
+from ledger.audit.verification.finding import FOREIGN_KEY, MISSING_KEY
 from ledger.journal.journal import Act
 from ledger.proofs.merkle.tree import leaf_hash
 from ledger.proofs.signing.entry import Entry, commitment_to, oid_of
@@ -40,7 +41,7 @@ def found(stand):
     def finding(*statements, params=(), quick=False):
         _by_force(stand.owner, *statements, params=params)
         told = check_ledger(stand.owner, quick=quick)
-        return [(f.where, f.says) for f in told if f.check == SIGNED]
+        return [(f.where, f.says) for f in told if f.check in {SIGNED, FOREIGN_KEY}]
 
     yield finding
     for table in TABLES:
@@ -239,5 +240,5 @@ def test_a_key_that_was_used_before_may_still_have_signed(stand):
     other = AppKey.new(KEY.name)
     assert checked_with(stand.owner, [other.verifier, KEY.verifier]) == []
     (finding,) = checked_with(stand.owner, [other.verifier])
-    assert finding.says.startswith(f"mục ký bằng khóa {KEY.k}")
-    assert finding.blocks_startup
+    assert (finding.check, KEY.k in finding.says) == (MISSING_KEY, True)
+    assert not finding.blocks_startup  # reads refuse what they cannot check
