@@ -198,6 +198,27 @@ def test_an_overridden_event_keeps_its_label_when_its_text_is_erased(office, log
     assert "BỊ GHI ĐÈ" in account
 
 
+def test_an_overridden_event_keeps_its_label_when_a_correction_copies_it(office, log):
+    office.submitted(A)
+    office.put("scorecard.open-review", HEAD, **office.of(A))
+    change = {"criterion": "I.3", "reason": "thiếu minh chứng", "documents": [PAPER]}
+    change |= {"with_deputy": True, **office.of(A)}
+    mistyped = office.put("scorecard.adjust", HEAD, points="72", seen="75", **change).position
+    overridden = office.put("scorecard.adjust", HEAD, points="70", seen="72", **change).position
+    office.put("scorecard.complete-review", HEAD, with_deputy=True, **office.of(A))
+    for unit in UNITS[1:]:
+        office.put("scorecard.miss", HEAD, reason="không gửi", **office.of(unit))
+    office.put("cluster.notify-results", HEAD, addressees=[{"kind": "UNIT", "code": A}], **CLUSTER)
+    overriding = office.put("scorecard.adjust", HEAD, points="60", seen="70", **change).position
+    corrects = {"position": mistyped, "reason": "gõ nhầm", "keep_stated": True}
+    act = office.put("scorecard.adjust", HEAD, points="71", seen="75", corrects=corrects, **change)
+    versions = {old: event.position for event in act.events for old in event.corrects.replaced}
+    found = check(log, cut(office, log))
+    label = f"BỊ GHI ĐÈ bởi Phường {HEAD.body}, tại sự kiện số {overriding}"
+    assert label in step(found, versions[overridden])
+    assert "BỊ GHI ĐÈ" not in step(found, mistyped) + step(found, versions[mistyped])
+
+
 def test_an_override_about_a_rival_is_shown_only_if_it_moved_the_units_outcome(office, log):
     rival, bystander = UNITS[1:3]
     quotas = [{"cluster": "C1", "level": level, "number": 1} for level in ("GOV_FLAG", "CITY_FLAG")]

@@ -253,20 +253,11 @@ class _Account:
         links = self.story.get("overrides", ())
         return [link for link in links if link.get("event") == event.position]
 
-    def overrides_against(self, event: BundleEvent) -> list[dict[str, Any]]:
-        links = self.story.get("overrides", ())
-        return [link for link in links if link.get("earlier") == event.position]
-
     def warning_labels(self, event: BundleEvent) -> Iterator[str]:
         """Yield labels saying that an event is contested, corrected, void or an override."""
         yield from self.objection_labels(event)
         yield from self.later_changes(event)
-        follow_up_commands = [*map(_command_key, self.follow_ups[event.position])]
-        for link in self.overrides_against(event):
-            overriding_event = self.by_position[link["event"]]
-            # An override that voids or corrects the event is told by `later_changes`.
-            if _command_key(overriding_event) not in follow_up_commands:
-                yield f"BỊ GHI ĐÈ {self.attribution(overriding_event)}"  # OVERRIDDEN
+        yield from self.overridden_labels(event)
         if "inserted_at" in event.envelope:
             yield "GHI MUỘN, vào trước các việc có ngày muộn hơn"  # RECORDED LATE
         if changes := _correction(event).get("changes"):
@@ -274,6 +265,18 @@ class _Account:
         yield from self.changed_total_labels(event)
         for link in self.overrides_made_by(event):
             yield self.override_label(event, link)
+
+    def overridden_labels(self, event: BundleEvent) -> Iterator[str]:
+        """Yield a label for each override of an event, or of a version that it replaced."""
+        versions = (*_replaced_positions(event), event.position)
+        for link in self.story.get("overrides", ()):
+            if link.get("earlier") not in versions:
+                continue
+            overriding_event = self.by_position[link["event"]]
+            follow_up_commands = map(_command_key, self.follow_ups[link["earlier"]])
+            # An override that voids or corrects the event is told by `later_changes`.
+            if _command_key(overriding_event) not in follow_up_commands:
+                yield f"BỊ GHI ĐÈ {self.attribution(overriding_event)}"  # OVERRIDDEN
 
     def objection_labels(self, event: BundleEvent) -> Iterator[str]:
         """Yield a label for each objection to an event, or to a version that it replaced."""
