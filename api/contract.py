@@ -14,7 +14,7 @@ from fastapi.routing import APIRoute
 from api.problems import KINDS, MEDIA_TYPE, ClauseCited, FieldProblem, Problem
 from api.sign_in.api_keys import accepts_reading_pass
 from api.sign_in.guard import OPEN_PATHS, OPEN_PREFIXES
-from api.sign_in.sessions import COOKIE
+from api.sign_in.sessions import COOKIE, SECURE_COOKIE
 from ledger.english import english
 from ledger.english.descriptions import in_english
 from ledger.exports.reporting.feed_descriptions import row_schemas
@@ -108,6 +108,7 @@ def _compute_description(app: FastAPI) -> dict[str, Any]:
             "bearerFormat": "at+jwt (RFC 9068), hoặc khóa ghi sổ (thidua_…)",
         },
         "session": {"type": "apiKey", "in": "cookie", "name": COOKIE},
+        "sessionOverHttps": {"type": "apiKey", "in": "cookie", "name": SECURE_COOKIE},
         "readingPass": {
             "type": "http",
             "scheme": "bearer",
@@ -161,5 +162,5 @@ def _complete(operation: dict[str, Any], *, freely: bool) -> None:
         operation["security"] = []
     else:
         responses["423"] = in_english(errors(423)[423])
-        operation["security"] = [{"bearer": []}, {"session": []}]
+        operation["security"] = [{"bearer": []}, {"session": []}, {"sessionOverHttps": []}]
         responses["401"] = in_english(errors(401)[401])

@@ -192,14 +192,15 @@ def _example(hint: Any) -> Any:  # noqa: ANN401, PLR0911 — one answer for each
     if get_origin(hint) in {Union, UnionType}:
         return _example(get_args(hint)[0])
     if get_origin(hint) is tuple:
-        item = _example(get_args(hint)[0])
-        return None if item is None else [item]
+        items = [_example(item) for item in get_args(hint) if item is not ...]
+        return None if None in items else items
     if get_origin(hint) is Literal:
         return get_args(hint)[0]
     if isinstance(hint, type):
         if issubclass(hint, BaseModel):
             required_fields = {n: f for n, f in hint.model_fields.items() if f.is_required()}
-            return {name: example_of(field) for name, field in required_fields.items()}
+            members = {name: example_of(field) for name, field in required_fields.items()}
+            return None if None in members.values() else members
         if issubclass(hint, Enum):
             return next(iter(hint)).value
         return _EXAMPLES_BY_TYPE.get(hint)

@@ -4,11 +4,12 @@ import json
 from collections import Counter
 
 import pytest
+from jsonschema import Draft202012Validator, FormatChecker
 
 from api import contract
 from api.app import create_app
 from api.sign_in.identity import Identity
-from api.sign_in.sessions import BrowserSessions
+from api.sign_in.sessions import COOKIE, SECURE_COOKIE, BrowserSessions
 from ledger.acts.act import ACTIONS
 from ledger.acts.required_fields import Needed
 
@@ -62,6 +63,46 @@ def test_every_reference_leads_somewhere(told):
     written = json.dumps(told)
     named = {part.partition('"')[0] for part in written.split("#/components/schemas/")[1:]}
     assert named <= set(told["components"]["schemas"])
+
+
+def examples_in(node, place=()):
+    """Yield the place, schema and value of each example, in a schema or beside one."""
+    if isinstance(node, list):
+        node = dict(enumerate(node))
+    if not isinstance(node, dict):
+        return
+    for key, part in node.items():
+        if key not in {"example", "examples"} or place[-1] == "properties":
+            yield from examples_in(part, (*place, key))
+        elif key == "example":
+            yield place, node.get("schema", node), part
+        elif isinstance(part, dict):
+            yield from ((place, node["schema"], named["value"]) for named in part.values())
+        else:
+            yield from ((place, node, value) for value in part)
+
+
+def test_every_example_satisfies_its_schema(told):
+    validator = Draft202012Validator(told, format_checker=FormatChecker())
+    examples = [*examples_in(told)]
+    faults = [
+        (place, error.message)
+        for place, schema, value in examples
+        for error in validator.evolve(schema=schema).iter_errors(value)
+    ]
+    assert faults == []
+    assert {"parameters", "requestBody", "schemas"} <= {key for at, *_ in examples for key in at}
+
+
+def test_an_operation_that_takes_a_session_names_its_cookie_for_http_and_for_https(told):
+    schemes = told["components"]["securitySchemes"]
+    cookies = {
+        frozenset(schemes[name].get("name") for way in ways for name in way) - {None}
+        for operations in told["paths"].values()
+        for operation in operations.values()
+        if (ways := operation["security"])
+    }
+    assert cookies == {frozenset({COOKIE, SECURE_COOKIE})}
 
 
 def test_what_an_act_always_needs_is_required(told):

@@ -38,7 +38,7 @@ DelegatedAct = Annotated[
     Called(
         "Việc được ủy quyền",
         "Tên từng việc; bỏ trống thì cụm, khối phó được làm mọi việc trong phạm vi ủy quyền.",
-        "Suy tôn",
+        "award.nominate",
     ),
     CodeOf("act"),
 ]
