@@ -29,6 +29,7 @@ USED_ELSEWHERE = [
     "issuing_distribution_point_value", "log_section_size", "mime_headers", "model_config",
     "originator_version", "process_event", "readinto", "redirect_request", "register_type_adapters",
     "select_events", "select_notifications", "subscribe", "take_snapshot", "to_stored_event",
+    "class_version", "upcast_v1_v2",
     # Programs that follow docs/python.md call these.
     "application_of", "start_again",
     # These are looked up by name, or are fields of stored data.

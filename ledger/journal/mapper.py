@@ -17,6 +17,8 @@ from datetime import date, datetime
 from functools import cache
 from typing import Any, NamedTuple
 
+from eventsourcing.utils import _type_cache
+
 from ledger.journal.canonical import canonical, canonical_event
 from ledger.kernel.actors import Actor, Role, pass_correlation
 from ledger.kernel.events import TOPICS, AnyRecorded, Event, InPlace, Recorded
@@ -168,7 +170,9 @@ They run when events are read; stored bytes never change.
 
 @cache
 def _envelope(kind: type[Event]) -> type[AnyRecorded]:
-    return Recorded[kind]  # type: ignore[valid-type]
+    envelope = Recorded[kind]  # type: ignore[valid-type]
+    _type_cache[envelope] = kind.topic  # for the library's `get_topic`; see `library_topics`
+    return envelope
 
 
 class _Kind(NamedTuple):

@@ -11,6 +11,7 @@ import uvicorn
 from eventsourcing.application import Repository
 from eventsourcing.persistence import Subscription
 from eventsourcing.postgres import PostgresTrackingRecorder
+from eventsourcing.utils import _type_cache, get_topic
 
 from api.connections import Connections, PatientProtocol, WaitStage
 from tests.architecture.parsed import tree_of
@@ -18,7 +19,13 @@ from tests.architecture.parsed import tree_of
 ROOT = Path(__file__).parents[2]
 OF_PYTHON = {"_asdict", "_exit", "_field_defaults", "_fields", "_make", "_replace", "_value_"}
 USED = {
-    "eventsourcing": {"_reconstruct_aggregate", "_insert_tracking", "_recorder", "_topics"},
+    "eventsourcing": {
+        "_reconstruct_aggregate",
+        "_insert_tracking",
+        "_recorder",
+        "_topics",
+        "_type_cache",
+    },
     "uvicorn": {"H11Protocol", "ServerState", "Server"},
 }
 
@@ -61,6 +68,11 @@ def test_eventsourcing_has_what_our_subclasses_override_and_read():
     assert next(Following("recorder", 0, ["topic"])) == ("recorder", ["topic"])
     tracking = inspect.signature(PostgresTrackingRecorder._insert_tracking)
     assert [*tracking.parameters] == ["self", "curs", "tracking"]
+
+
+def test_eventsourcing_takes_the_topic_of_a_class_from_its_cache(monkeypatch):
+    monkeypatch.setitem(_type_cache, Path, "path.made.v1")
+    assert get_topic(Path) == "path.made.v1"
 
 
 def test_uvicorns_protocol_shows_what_a_connection_waits_for():

@@ -102,6 +102,14 @@ def test_the_projection_of_the_page_counts_each_event_once_across_restarts(
         owner.execute("drop table changes, changes_tracking")
 
 
+def test_the_follower_of_the_page_prints_each_adjustment(configured, capsys):
+    example = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)[3]
+    change = adjust("I.1", "1.00")
+    act = configured.ledger.journal.decide(Scorecard, "scorecard/2024/PX03", change, under=UNDER)
+    exec(example, {})  # noqa: S102 — our own page
+    assert capsys.readouterr().out == f"{act.position} {act.events[0].facts.after}\n"
+
+
 CHANGE = {
     "criterion": "I.1",
     "points": "370",

@@ -125,11 +125,12 @@ def test_every_address_that_names_something_of_the_demo_answers(demo, token):
 def test_the_python_of_the_page_runs_and_records_once_when_run_twice(
     run, postgres, thidua, monkeypatch
 ):
-    act, state, projection = blocks("docs/python.md", "python")
+    act, state, projection, follower = blocks("docs/python.md", "python")
     with server.database(postgres) as team:
         head = int(run(sys.executable, "-c", projection, TEAM_URL=team))
         assert run(PYTHON, "-c", act * 2).splitlines() == ["p-pc 63.50 60.00", "860.50", "0"] * 2
         assert int(run(PYTHON, "-c", projection, TEAM_URL=team)) == head + 2
+    assert run(PYTHON, "-c", follower).splitlines()[-1] == f"{head + 2} 60.00"
     assert run(PYTHON, "-c", state).split() == ["SUBMITTED", "AGREED"]
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     assert "857,00 điểm" in thidua("thidua explain NAM-NAY PE")

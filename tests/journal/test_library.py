@@ -2,14 +2,24 @@
 
 import pytest
 from eventsourcing.application import Application, Repository
-from eventsourcing.domain import DomainEventProtocol
+from eventsourcing.domain import Aggregate, DomainEventProtocol
 from eventsourcing.persistence import EventStore
+from eventsourcing.system import (
+    Follower,
+    MultiThreadedRunner,
+    ProcessApplication,
+    SingleThreadedRunner,
+    System,
+)
+from eventsourcing.utils import get_topic, resolve_topic
 
 from ledger.acts.dry_runs import PreviewJournal
-from ledger.aggregates.unit import Unit
+from ledger.aggregates.unit import Unit, UnitRenamed
 from ledger.journal.decided_events import FIRST_PART, DecidedEvent, assign_positions
 from ledger.journal.journal import Act
 from ledger.journal.recorder import AppendRequest
+from ledger.kernel.events import TOPICS
+from ledger.public import version_of
 from tests.journal.putting import UNDER, rename
 
 
@@ -60,3 +70,64 @@ def test_positions_that_are_drawn_and_not_used_leave_no_gap(stand):
 def test_the_end_of_a_rehearsal_does_not_close_the_journal(stand):
     PreviewJournal(stand.journal)
     assert not stand.journal.closing.is_set()
+
+
+class Collecting(Follower):
+    def __init__(self, env=None):
+        super().__init__(env)
+        self.received = []
+
+    def policy(self, domain_event, processing_event):
+        self.received.append(domain_event)
+
+
+class Sighting(Aggregate):
+    def __init__(self, stream):
+        self.stream = stream
+
+
+class Sightings(ProcessApplication):
+    def policy(self, domain_event, processing_event):
+        processing_event.collect_events(Sighting(domain_event.originator_id))
+
+
+def followed(stand, follower):
+    leader = stand.ledger.application()()
+    follower.follow(leader.name, leader.notification_log)
+    follower.pull_and_process(leader.name)
+    return follower.received
+
+
+def test_the_librarys_follower_gets_every_event_as_it_was_recorded(stand):
+    stand.journal.record([Act(Unit, f"unit/P{n}", rename) for n in range(25)], under=UNDER)
+    received = followed(stand, Collecting())
+    assert [event.model_dump() for event in received] == [
+        event.model_dump() for event in stand.journal.all()
+    ]
+    assert (received[0].originator_id, received[0].whose) == ("unit/P0", UNDER.by.body)
+    assert version_of(stand.ledger, received[0]).counts == 1
+
+
+def test_the_librarys_get_topic_gives_the_stored_topic_and_so_filters(stand):
+    for _ in range(2):
+        act = stand.journal.decide(Unit, "unit/PA", rename, under=UNDER)
+
+    class Renamings(Collecting):
+        topics = (get_topic(UnitRenamed),)
+
+    (event,) = followed(stand, Renamings())
+    assert event.position == act.position
+    assert get_topic(type(event)) == get_topic(type(act.events[0])) == UnitRenamed.topic
+    for topic, kind in TOPICS.items():
+        assert get_topic(kind) == get_topic(resolve_topic(topic)) == topic
+
+
+@pytest.mark.parametrize("runner_class", [SingleThreadedRunner, MultiThreadedRunner])
+def test_a_ledger_leads_a_system_of_the_library(stand, runner_class):
+    application = stand.ledger.application()
+    stand.journal.decide(Unit, "unit/PA", rename, under=UNDER)
+    with runner_class(System([[application, Sightings, Collecting]])) as runner:
+        sightings, last = runner.get(Sightings), runner.get(Collecting)
+        sightings.pull_and_process(application.name)
+        last.recorder.wait(sightings.name, 1, timeout=20)
+        assert [event.stream for event in last.received] == ["unit/PA"]
