@@ -43,7 +43,7 @@ from api.routes import (
     years,
 )
 from api.routes import open as open_questions
-from api.sign_in.guard import Guard, SecurityHeaders
+from api.sign_in.guard import SAFE_METHODS, Guard, SecurityHeaders
 from api.sign_in.identity import Identity
 from ledger.ledger import Ledger
 from ledger.operations.health import ServiceHealth
@@ -146,4 +146,11 @@ class _CheckedAndQueued:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         check_parameters(self.route, scope)
+        if self._stores(scope["method"]) and (health := scope["app"].state.health):
+            health.expect_room()
         await serve_in_turn(self.route, scope, receive, send)
+
+    def _stores(self, method: str) -> bool:
+        """Return whether a request stores work. Signing in does not count, as reading needs it."""
+        is_question = method in SAFE_METHODS or "questions" in getattr(self.route, "tags", ())
+        return not is_question and self.route.path.startswith(("/v1/", "/desk/"))

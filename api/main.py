@@ -13,11 +13,9 @@ import os
 import signal
 import socket
 import sys
-import tempfile
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple
 
@@ -366,7 +364,7 @@ def _serve(
             LogThread(log, say=_complain) if log else contextlib.nullcontext(),
             incidents,
             reporting_to(incidents),
-            shared_counters(settings.data) if extra_workers else contextlib.nullcontext(),
+            shared_counters() if extra_workers else contextlib.nullcontext(),
             delivering(ledger, mail, report_unsent) if mail else contextlib.nullcontext(),
             reports or contextlib.nullcontext(),
             BackgroundVerification(lambda: [(settings, database.owner)]),
@@ -388,8 +386,7 @@ def _serve_many(settings: Settings, worker: Sequence[str], is_stopped: Callable[
         mail_of(settings)  # only to fail now if the mail settings, which all share, are wrong
         listener.listen()
         if extra_workers:
-            # Not in the register's directory, which another host may share.
-            running.enter_context(shared_counters(Path(tempfile.gettempdir())))
+            running.enter_context(shared_counters())
         app = Switchboard(register, limits=limits_of(extra_workers + 1, first=True))
         handover = {
             "settings": _dump_settings(register.service),

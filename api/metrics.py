@@ -13,6 +13,7 @@ from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
 from functools import cached_property
 from pathlib import Path
+from shutil import disk_usage
 from tempfile import TemporaryDirectory
 
 from prometheus_client import (
@@ -32,7 +33,7 @@ from ledger.kernel.time_limit import call_with_timeout
 from ledger.ledger import DATABASE_AWAY, Ledger
 from ledger.operations.backup.last_backup import last_backup
 from ledger.operations.health import ServicePart
-from ledger.operations.probes import CONNECT_SECONDS
+from ledger.operations.probes import CONNECT_SECONDS, ROOM_BYTES
 from ledger.proofs.merkle.strict_parsing import MerkleError
 
 disable_created_metrics()  # type: ignore[no-untyped-call] # series that say only when one began
@@ -43,13 +44,18 @@ LATENCY_BUCKETS = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0
 
 
 _SHARED = "PROMETHEUS_MULTIPROC_DIR"
+_MEMORY = "/dev/shm"  # noqa: S108 — it gets a private directory with a random name
 
 
 @contextmanager
-def shared_counters(data: Path) -> Iterator[None]:
-    """Let this process and those that it starts count together, in files of the data directory."""
+def shared_counters() -> Iterator[None]:
+    """Let this process and those that it starts count together, in files that are kept in memory.
+
+    The library maps these files, and writing a mapped page to a full disk kills the process.
+    """
     alone = values.ValueClass
-    with TemporaryDirectory(prefix=f"counters-{os.getpid()}-", dir=data) as directory:
+    parent = _MEMORY if os.access(_MEMORY, os.W_OK) else None
+    with TemporaryDirectory(prefix=f"counters-{os.getpid()}-", dir=parent) as directory:
         os.environ[_SHARED] = directory
         values.ValueClass = values.MultiProcessValue()  # type: ignore[no-untyped-call]
         try:
@@ -57,6 +63,11 @@ def shared_counters(data: Path) -> Iterator[None]:
         finally:
             values.ValueClass = alone
             del os.environ[_SHARED]
+
+
+def _has_room_for_series() -> bool:
+    """Return whether the shared files can grow. Memory for files is limited too."""
+    return _SHARED not in os.environ or disk_usage(os.environ[_SHARED]).free >= ROOM_BYTES
 
 
 def _service_pid() -> int:
@@ -119,12 +130,15 @@ class Metrics:
 
     def count_for_ledger(self, ledger: str) -> None:
         """Count a request for one of many ledgers."""
-        self._by_ledger.labels(ledger).inc()
+        if _has_room_for_series():
+            self._by_ledger.labels(ledger).inc()
 
     def count_request(self, method: str, route: str, status: int, seconds: float) -> None:
         """Count a request."""
         method = method if method in METHODS else "other"
         if (key := (method, route, status)) not in self._series:
+            if not _has_room_for_series():
+                return
             counter = self._requests.labels(method, route, str(status))
             self._series[key] = counter, self._seconds.labels(route)
         counter, histogram = self._series[key]

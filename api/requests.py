@@ -21,7 +21,7 @@ from starlette.types import ASGIApp, ExceptionHandler, Message, Receive, Scope, 
 
 from api.incidents import Incidents
 from api.metrics import NO_ROUTE, Metrics
-from api.problems import RETRY_AFTER_SECONDS, problem, respond_with_problem
+from api.problems import DISK_FULL, RETRY_AFTER_SECONDS, problem, respond_with_problem
 from api.sign_in.guard import SAFE_METHODS
 from api.sign_in.keys import KeysUnavailable
 from api.tracebacks import error_location, safe_traceback
@@ -30,7 +30,7 @@ from ledger.kernel import patterns as re
 from ledger.kernel.chosen_language import message_of
 from ledger.kernel.values import VIETNAM
 from ledger.ledger import Ledger
-from ledger.operations.health import ServiceHealth, ServicePart
+from ledger.operations.health import ServiceHealth, ServicePart, is_disk_full
 
 REQUEST_ID_HEADER = "X-Request-ID"
 VERIFICATION_HEADER = "Ledger-Verification"
@@ -122,6 +122,7 @@ class RequestObserver:
             return respond_with_problem(request, problem(423, message_of(error)))
         if self.health and self.health.find_culprit(error):
             says = "Máy chủ của sổ cái tạm thời không làm được việc này; hãy gửi lại sau ít phút."
+            says = DISK_FULL if is_disk_full(error) else says
             return respond_with_problem(
                 request, problem(503, says), {"Retry-After": str(RETRY_AFTER_SECONDS)}
             )

@@ -4,8 +4,11 @@ The browser holds a random id; only its hash is stored.
 """
 
 import secrets
+from contextlib import suppress
 from datetime import datetime
 from typing import NamedTuple
+
+from psycopg.errors import DiskFull
 
 from ledger.accounts.digests import digest_of
 from ledger.desk.drafts import forms
@@ -95,7 +98,8 @@ def holder_of(ledger: Ledger, id: str) -> SessionHolder | None:  # noqa: A002 â€
             return None
         person, is_chosen, unseen = row
         if unseen:
-            connection.execute(_TOUCH, (key,))
+            with suppress(DiskFull):  # reading goes on
+                connection.execute(_TOUCH, (key,))
     return SessionHolder(person, is_chosen)
 
 

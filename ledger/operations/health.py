@@ -16,6 +16,7 @@ The "promises" are a file outside the database that lists the events confirmed t
 """
 
 import errno
+import os
 import threading
 import time
 from collections.abc import Callable, Hashable, Iterator
@@ -24,6 +25,7 @@ from datetime import datetime
 from enum import Enum
 from functools import partial
 from pathlib import Path
+from shutil import disk_usage
 from typing import Any
 
 import psycopg
@@ -329,6 +331,12 @@ class ServiceHealth(LedgerHealth):
         self._cached_until = time.monotonic() + _CACHE_SECONDS
         return faults
 
+    def expect_room(self) -> None:
+        """Raise OSError if a write could stop the embedded PostgreSQL, and so all reading."""
+        data, is_embedded = self._settings.data, self._settings.database_url is None
+        if is_embedded and disk_usage(data).free < EMBEDDED_ROOM_BYTES:
+            raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC), str(data))
+
     def act_failed(self, error: BaseException, request: str) -> None:
         """Let all processes know that a request which records has failed; returns at once."""
         culprit = self.find_culprit(error)
@@ -571,6 +579,15 @@ _WRITE_TEMP_FILES = (
     " select count(*) from (select n from generate_series(1, 60000) n order by n desc offset 0) s"
 )
 """Writes about one megabyte of temporary files next to the data."""
+
+
+def is_disk_full(error: BaseException) -> bool:
+    """Return whether a full disk, the service's or PostgreSQL's, caused an error."""
+    return any(
+        getattr(link, "sqlstate", None) == _DISK_FULL
+        or getattr(link, "errno", None) in DISK_FULL_ERRNOS
+        for link in _cause_chain(error)
+    )
 
 
 def _cause_chain(error: BaseException | None) -> Iterator[BaseException]:

@@ -18,6 +18,10 @@ PROGRAM = (
     "import gc, sys; gc.set_threshold(200_000); from api.main import serve; "  # it loads faster so
     "from ledger.settings import Settings; sys.exit(serve(Settings()))"
 )
+SERVE = (
+    "import sys; sys.argv = ['thidua', 'serve'];from ledger.command import main; sys.exit(main())"
+)
+"""The command itself, which also starts the further processes."""
 PATIENCE_SECONDS = 60
 
 

@@ -3,8 +3,10 @@
 import os
 import re
 import secrets
+import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
@@ -17,14 +19,18 @@ from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg.sql import SQL, Identifier
 
 from api.main import THREADS
+from ledger.accounts import sessions
+from ledger.accounts.passes.secret import issue
 from ledger.importing.season_files import init
 from ledger.journal.server.embedded import Server
+from ledger.kernel.actors import Actor
 from ledger.operations.bootstrap import prepare
+from ledger.proofs.signing.keys import APP, LOG, WITNESS, Keyring
 from ledger.proofs.signing.promises import RECORD_BYTES
 from ledger.settings import Settings
 from tests import server as place
-from tests.opening import open_ledger
-from tests.operations.running import running
+from tests.opening import KEY, open_ledger
+from tests.operations.running import SERVE, running
 from tests.operations.test_starting import MEND_FIRST, started
 
 pytestmark = pytest.mark.slow
@@ -202,7 +208,10 @@ def disk(directory, size):
     """A small disk at a directory."""
     directory.mkdir()
     mounting = ["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", str(directory)]
-    if subprocess.run(mounting, capture_output=True, check=False).returncode:
+    if (
+        not shutil.which("mount")
+        or subprocess.run(mounting, capture_output=True, check=False).returncode
+    ):
         pytest.skip("không được phép gắn một đĩa nhỏ ở đây")
     directory.chmod(0o755)
     try:
@@ -273,6 +282,69 @@ def test_a_full_disk_of_postgresql_is_named_until_there_is_room_again(own):
             (small / "day").unlink()
             service.until(lambda s: "đã hết, đĩa của PostgreSQL" in s.said())
             assert keep().status_code == 201
+
+
+def test_with_everything_on_one_full_disk_reads_go_on_and_writes_wait_for_room(own):
+    """The default set-up: the embedded PostgreSQL, the log and two processes."""
+    with disk(own / "dia", "100m") as data, Server(data, fsync=False) as server:
+        given = {"database_url": None, "app_url": None}
+        prepare(server.conninfo(), Settings(_env_file=None).model_copy(update=given))
+        found(server.conninfo())
+        Keyring(data / "keys", {APP: KEY.text()}).make(LOG, WITNESS)
+        with (
+            running(data, program=SERVE, THIDUA_WORKERS="2") as service,
+            httpx2.Client(base_url=service.address, timeout=30) as client,
+        ):
+            admin = service.bearer(ADMIN)
+            fill(data)
+            for path in ("/v1/events", "/v1/events/1", "/v1/units", "/v1/seasons", "/metrics"):
+                assert client.get(path, headers=admin).status_code == 200
+            # With less room than a file of its write-ahead log needs, PostgreSQL may stop.
+            for room in (0, 8 * 2**20):
+                os.truncate(data / "day", (data / "day").stat().st_size - room)
+                refusal = grant(service, client)
+                assert refusal.status_code == 503
+                assert "disk is full" in refusal.json()["detail_en"]
+            service.until(lambda s: f"đĩa chứa {data} đã đầy" in s.said())
+            (data / "day").unlink()
+            assert grant(service, client).status_code == 201
+
+
+def test_counting_requests_survives_when_the_shared_counters_have_no_room(own):
+    counting = (
+        "from api.metrics import Metrics; metrics = Metrics(lambda: None);"
+        "metrics.count_request('GET', '/', 200, 0.1); metrics.count_for_ledger('an')"
+    )
+    with disk(own / "dia", "2m") as small:
+        fill(small)
+        environment = os.environ | {"PROMETHEUS_MULTIPROC_DIR": str(small)}
+        assert subprocess.call([sys.executable, "-c", counting], env=environment) == 0
+
+
+def test_a_full_database_serves_sessions_and_passes_and_names_the_cause_to_a_writer(
+    stand, tmp_path
+):
+    found(stand.owner)
+    with closing(open_ledger(stand.owner, pool=1)) as ledger:
+        reading_pass = issue(ledger, "Excel", by=Actor(person=ADMIN, body="PNV", role="ADMIN"))
+    session = sessions.begin(stand.ledger, ADMIN)
+    with psycopg.connect(stand.owner) as owner:
+        owner.execute("update desk.sessions set seen = seen - interval '5 minutes'")
+        owner.execute(
+            "create function no_room() returns trigger language plpgsql as"
+            " $$ begin raise disk_full; end $$"
+        )
+        for table in ("desk.sessions", "desk.pass_uses", "ledger.events"):
+            owner.execute(
+                f"create trigger no_room before insert or update on {table}"
+                " execute function no_room()"
+            )
+    assert sessions.person_of(stand.ledger, session) == ADMIN
+    with served(stand, tmp_path) as (service, client):
+        program = {"Authorization": f"Bearer {reading_pass.secret}"}
+        assert client.get("/v1/feeds/units", headers=program).status_code == 200
+        refusal = grant(service, client)
+        assert (refusal.status_code, "disk is full" in refusal.json()["detail_en"]) == (503, True)
 
 
 def test_a_fault_of_the_program_is_a_line_with_the_request_and_a_traceback_without_data(

@@ -19,8 +19,8 @@ from api.heavy_work import FILES
 from api.main import GRACE_SECONDS
 from api.workers import STOP_SECONDS
 from tests.api.conftest import app, furnished, opening, people, web  # noqa: F401 — fixtures
-from tests.operations.running import running
-from tests.operations.test_workers import PROGRAM, children, command
+from tests.operations.running import SERVE, running
+from tests.operations.test_workers import children, command
 from tests.pages.conftest import application
 
 pytestmark = pytest.mark.slow
@@ -95,7 +95,7 @@ def test_a_request_that_never_ends_does_not_keep_the_service_from_ending(setting
 def test_a_worker_that_hangs_is_replaced_and_does_not_keep_the_service_from_ending(
     settings, tmp_path
 ):
-    impatient = f"import api.workers as w; w.HUNG_SECONDS = 8; {PROGRAM}"
+    impatient = f"import api.workers as w; w.HUNG_SECONDS = 8; {SERVE}"
     with running(tmp_path, program=impatient, THIDUA_WORKERS="2", **settings) as service:
         service.until(children)
         (hung,) = children(service)

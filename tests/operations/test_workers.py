@@ -11,13 +11,10 @@ import pytest
 
 from ledger.importing.season_files import init
 from tests.opening import open_ledger
-from tests.operations.running import running
+from tests.operations.running import SERVE, running
 
 pytestmark = pytest.mark.slow
 
-PROGRAM = (
-    "import sys; sys.argv = ['thidua', 'serve'];from ledger.command import main; sys.exit(main())"
-)
 SECRET = "bi-mat-cua-giam-sat"
 AGAIN = (httpx2.TransportError, httpx2.RemoteProtocolError)
 
@@ -38,7 +35,7 @@ def settings(stand):
 
 @pytest.fixture
 def served(settings, tmp_path):
-    with running(tmp_path, program=PROGRAM, **settings) as service:
+    with running(tmp_path, program=SERVE, **settings) as service:
         service.until(lambda s: len(children(s)) == 2)
         yield service
 
@@ -106,7 +103,7 @@ def test_a_killed_process_is_replaced_and_the_administrator_is_told(served):
 
 
 def killed_with(tmp_path, settings, left):
-    with running(tmp_path, program=PROGRAM, **settings) as service:
+    with running(tmp_path, program=SERVE, **settings) as service:
         service.until(lambda s: len(children(s)) == 2)
         left += children(service)
         service.process.kill()

@@ -4,8 +4,11 @@ A reading pass only reads. An "acting" pass can also write, as one person in one
 """
 
 import secrets
+from contextlib import suppress
 from datetime import date, timedelta
 from typing import NamedTuple
+
+from psycopg.errors import DiskFull
 
 from ledger.accounts.digests import digest_of
 from ledger.accounts.passes.tenure import has_held_role_since, has_lapsed
@@ -126,5 +129,6 @@ def authenticate_pass(
     is_kind_accepted = acting if issue_event.facts.acting else reading
     if not is_kind_accepted or has_lapsed(ledger, issue_event):
         return None
-    ledger.execute(_USED, {"number": issue_event.facts.number})
+    with suppress(DiskFull):  # reading goes on
+        ledger.execute(_USED, {"number": issue_event.facts.number})
     return issue_event
