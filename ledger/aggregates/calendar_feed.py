@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from hashlib import sha256
 from typing import Annotated, Self
 
+from ledger.english.phrases import phrase
 from ledger.kernel.events import AnyRecorded, Event, State
 from ledger.kernel.fields import Called
 from ledger.kernel.refusals import Refused
@@ -70,7 +71,7 @@ class CalendarAddressRevoked(
 
     def words(self) -> str:
         """Describe the event in plain Vietnamese."""
-        return f"Thu hồi địa chỉ lịch nghĩa vụ đã cấp cho {self.issued_to}"
+        return phrase("Thu hồi địa chỉ lịch nghĩa vụ đã cấp cho {body}", body=self.issued_to)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -23,13 +23,15 @@ from statistics import median_low
 from psycopg import Connection
 from psycopg.rows import TupleRow
 
+from ledger.accounts import after_restore
 from ledger.acts.policy import LOG_SUCCEED, Scope, require
 from ledger.aggregates.log import LOG_STREAM, Log, LogGap
 from ledger.english.phrases import phrase
 from ledger.journal.checking.known_keys import KeyUnknown
 from ledger.journal.event_rows import last_position
-from ledger.journal.journal import Mandate, Receipt
+from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.journal.log_history import log_state
+from ledger.journal.statements import Write
 from ledger.kernel import durable
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both, extend_message, join_messages
@@ -151,7 +153,8 @@ def begin_successor_log(  # noqa: PLR0913 — each is a part of the act or its c
 
     Until then nothing else can be recorded. `log` is the new log's public key if a remote signer
     has it. With `lost_key`, lost keys are replaced, and an application key that this copy does not
-    accept is introduced by an event signed with that key itself.
+    accept is introduced by an event signed with that key itself. If events may be lost, the same
+    transaction ends the secrets that `after_restore` names; the notices say what to review.
 
     Raises Refused if the old log can continue or a reason is missing, NotAllowed if `by` may not
     do this, KeyUnusable if a key is missing, and CannotRun if the log is running or the policy or
@@ -193,41 +196,48 @@ def begin_successor_log(  # noqa: PLR0913 — each is a part of the act or its c
                 due_key_id = journal.key_due()  # the key that the ledger expects to sign next
                 has_signed = journal.has_signed(app)
 
-            def decision(state: Log) -> list[Event]:
+            lost_only_log_keys = keyless and keys.app().k == due_key_id
+            recovers = lost_key and not lost_only_log_keys
+
+            def begin(state: Log) -> list[Event]:
                 vkey = key if isinstance(key, str) else key.vkey
                 succession = state.begin_successor(
                     shortfall, origin=origin, log=vkey, document=document, reason=reason
                 )
-                lost_only_log_keys = keyless and keys.app().k == due_key_id
-                if lost_key and not lost_only_log_keys:
-                    # The new application key announces itself before it signs anything else.
-                    recovery = state.recover_key(
-                        app,
-                        lost=due_key_id,
-                        document=document,
-                        reason=reason,
-                        has_signed=has_signed,
-                    )
-                    return [recovery, succession]
-                if signing_key == app:
+                if not recovers:
                     return [succession]
-                # The copy predates a change of the key: the former key signs, and hands over again.
-                replacement = state.replace_key(
+                # The new application key announces itself before it signs anything else.
+                recovery = state.recover_key(
+                    app, lost=due_key_id, document=document, reason=reason, has_signed=has_signed
+                )
+                return [recovery, succession]
+
+            def hand_over(state: Log) -> Event:
+                return state.replace_key(
                     app,
                     signing=signing_key,
                     document=document,
                     reason=reason,
                     has_signed=has_signed,
                 )
-                return [succession, replacement]
 
-            receipt = journal.decide(Log, LOG_STREAM, decision, under=Mandate(by=by, on=on))
+            acts = [Act(Log, LOG_STREAM, begin)]
+            writes: Sequence[Write] = ()
+            notices: tuple[str, ...] = ()
+            if shortfall.sightings or shortfall.copied_at:  # revocations may be among what is lost
+                acts += after_restore.revocations(ledger, on)
+                writes = after_restore.END_SESSIONS_AND_INVITATIONS
+                notices = tuple(after_restore.review_notices(ledger, on))
+            if signing_key != app and not recovers:
+                # The copy predates a change of the key: the former key signs, and hands over last.
+                acts.append(Act(Log, LOG_STREAM, hand_over))
+            receipt = journal.record(acts, under=Mandate(by=by, on=on), writes=writes)
         activate_prepared(first, origin)
     if lost_key:
         keys.publish_app()
     for role, vkey in renewed_keys.items():
         durable.replace(keys.folder / f"{role}.vkey", f"{vkey}\n".encode())
-    return receipt
+    return receipt._replace(notices=notices)
 
 
 def lost_keys(settings: Settings, keys: Keyring) -> set[str]:

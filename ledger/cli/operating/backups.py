@@ -460,9 +460,8 @@ def _say_restored(outcome: RestoreResult, position: int, made_at: datetime) -> N
     if outcome.rights_in_doubt:
         say(
             tr(
-                "vai trò, mật khẩu, khóa đọc số liệu, khóa ghi sổ bị thu hồi sau lúc sao lưu nay "
-                "lại dùng được; trước khi mở dịch vụ, hãy thu hồi lại (xem «thidua role end», "
-                "«thidua reading-pass list», «thidua acting-pass list»)"
+                "vai trò, mật khẩu bị thu hồi sau lúc sao lưu nay lại dùng được; «thidua log "
+                "succeed» sẽ nêu những người cần rà soát, và thu hồi mọi khóa của chương trình"
             )
         )
     if outcome.kept_log:

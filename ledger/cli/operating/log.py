@@ -26,6 +26,7 @@ from ledger.cli.console import complain, say, tr
 from ledger.cli.opening import As, parse_actor, recording_ledger
 from ledger.cli.progress_bar import progress_bar
 from ledger.english.phrases import phrase
+from ledger.journal.journal import Receipt
 from ledger.journal.server.embedded import running_at
 from ledger.kernel.values import DocumentRef, viet_moment
 from ledger.log.advice import TROUBLES
@@ -113,7 +114,8 @@ def succeed_command(
     """Sau khi phục hồi bản cũ hơn nhật ký: mở nhật ký mới nối tiếp, để sổ ghi tiếp được công khai.
 
     Chỉ làm được khi sổ thiếu sự kiện mà người ký, nhân chứng hoặc người đọc đã thấy; dừng dịch vụ
-    trước. Không kèm --as: chỉ lập tại máy này nhật ký mà sổ đã ghi việc mở.
+    trước. Mọi khóa của chương trình, địa chỉ lịch, lời mời và phiên đăng nhập đều hết hiệu lực.
+    Không kèm --as: chỉ lập tại máy này nhật ký mà sổ đã ghi việc mở.
     """
     settings = Settings()
     keys = keyring(settings)
@@ -134,9 +136,14 @@ def succeed_command(
                 document=DocumentRef(printed=document) if document else None,
                 seen=seen or (), lost_key=lost_key, log=log,
             )  # fmt: skip
-            for recorded in receipt.events:
-                say(recorded.facts.words())
+            say_succession(receipt)
     say_new_key(settings, lost_key=lost_key)
+
+
+def say_succession(receipt: Receipt) -> None:
+    """Print what the beginning of a successor log recorded and ended, and what to review."""
+    for line in (*(recorded.facts.words() for recorded in receipt.events), *receipt.notices):
+        say(line)
 
 
 def say_new_key(settings: Settings, *, lost_key: bool = False) -> None:

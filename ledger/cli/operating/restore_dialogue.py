@@ -14,10 +14,11 @@ import typer
 from ledger import demo
 from ledger.accounts.local_accounts import local_accounts, normalised_login, person_by_code_or_login
 from ledger.acts.administering.log import administrators
+from ledger.aggregates.log import SuccessorBegun
 from ledger.cli.console import say, tr
 from ledger.cli.language import is_english
 from ledger.cli.operating.first_sign_in import how_to_sign_in
-from ledger.cli.operating.log import say_new_key
+from ledger.cli.operating.log import say_new_key, say_succession
 from ledger.cli.pasting import pasteable_command, program_name
 from ledger.english.phrases import phrase
 from ledger.kernel.actors import Actor
@@ -100,14 +101,10 @@ def offer_successor_log(
             retry_hint = tr("Chạy lại lệnh vừa rồi để trả lời lại.")
             say(as_layout(f"\n{tr('Sổ đã phục hồi nhưng chưa ghi tiếp được.')} {retry_hint}"))
             say(next_command(settings, owner, LOST_KEY_COMMAND if lost_key else "log succeed"))
-    say(
-        as_layout(
-            tr(
-                "\nĐã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.",
-                at=receipt.position,
-            )
-        )
-    )
+    at = next(e.position for e in receipt.events if isinstance(e.facts, SuccessorBegun))
+    say("")
+    say(tr("Đã ghi việc mở nhật ký mới, người làm và lý do: sự kiện số {at}.", at=at))
+    say_succession(receipt)
     say_new_key(settings, lost_key=lost_key)
     say(as_layout(tr("\nSổ đã ghi tiếp được. {how}", how=how_to_open(settings, owner))))
 

@@ -12,7 +12,6 @@ import pytest
 from psycopg.sql import SQL, Identifier
 
 from ledger.accounts.local_accounts import accept, check_sign_in
-from ledger.accounts.passes.secret import authenticate_pass
 from ledger.journal.migrations import migrate
 from ledger.journal.server import logins, roles
 from ledger.kernel.actors import Actor, Role
@@ -89,24 +88,6 @@ def test_what_people_were_typing_comes_back_and_who_was_signed_in_does_not(
     assert answer(place.owner, "select settings ->> 'place' from desk.letterheads") == "Mẫu"
     assert answer(place.owner, "select count(*) from desk.papers") == 1
     assert answer(place.owner, "select count(*) from desk.sessions") == 0
-
-
-def test_a_reading_pass_survives_a_restore_which_warns_of_lost_revocations(
-    stored, elsewhere, thidua, tmp_path
-):
-    admin, file = ("--as", "p-quan-tri:PNV:ADMIN"), tmp_path / "so.backup"
-    secret = thidua(stored, "reading-pass", "issue", "Excel", *admin)[1].splitlines()[-1]
-    said = thidua(stored, "acting-pass", "issue", "Văn thư", "--as", "p-van-phong:VP:OFFICE")[1]
-    acting = said.splitlines()[-1]
-    assert thidua(stored, "backup", file)[0] == 0
-    place = elsewhere(stored)
-    status, said, complained = thidua(place, "restore", file)
-    assert (status, "thidua reading-pass list" in said) == (0, True), complained
-    with closing(bootstrap.open_ledger(place.owner, None, pool=1)) as ledger:
-        assert authenticate_pass(ledger, secret, reading=True, acting=False).facts.number == 1
-        assert (
-            authenticate_pass(ledger, acting, reading=False, acting=True).by.person == "p-van-phong"
-        )
 
 
 def test_people_sign_in_to_a_restored_ledger_as_before(stored, elsewhere, thidua, tmp_path):
