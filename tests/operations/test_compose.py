@@ -1,6 +1,7 @@
 """The compose file is valid by its schema, opens nothing to the network, and asks for secrets."""
 
 import json
+import re
 import subprocess
 import sys
 
@@ -99,3 +100,14 @@ def test_git_ignores_the_file_with_the_password():
 
 def test_certificates_and_key_sets_have_a_place():
     assert "${THIDUA_FILES:-./files}:/etc/thidua:ro" in SERVICES["ledger"]["volumes"]
+
+
+def test_no_documented_command_keeps_an_output_that_compose_writes_to():
+    """`run` and `up` print the build's progress there, and a terminal changes the bytes of `exec`."""
+    folders = ("docs", "scripts", "examples")
+    files = [FILE, *CLONE.glob("*.md"), *(f for name in folders for f in (CLONE / name).rglob("*"))]
+    text = "\n".join(file.read_text("utf-8", "replace") for file in files if file.is_file())
+    commands = re.findall(r"(?:\$\()?docker[ -]compose [^`\n]*", text.replace("\\\n", " "))
+    kept = [command for command in commands if re.search(r"^\$\(|[>|]", command)]
+    assert kept
+    assert [command for command in kept if "compose exec -T " not in command] == []

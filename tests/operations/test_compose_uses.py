@@ -10,6 +10,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
@@ -87,14 +88,16 @@ def test_compose_accepts_the_use_and_the_service_starts_with_what_it_yields(fold
         return written.replace("/var/lib/thidua", f"{folder}/volume").replace(":8000/", f":{port}/")
 
     (folder / "volume").mkdir()
-    (folder / "NƠI_GIỮ_KHÓA").mkdir()
+    (folder / "saved").mkdir()
     services, image = json.loads(here(config))["services"], re.findall(r"(\w+)=(\S+)", here(IMAGE))
     ours = {"PATH": f"{Path(sys.executable).parent}:/bin", "HOST": "127.0.0.1", "PORT": str(port)}
     keys, ledger = (dict(image) | services[s]["environment"] | ours for s in ("keys", "ledger"))
     with ExitStack() as stack:
         for command in re.findall(r"docker compose ([^#\n]+)", text):
             if not command.startswith("up"):
-                inside = here(command.partition(" ledger ")[2]).removesuffix(")")
+                options, _, inside = here(command).partition(" ledger ")
+                for mounted in re.findall(r"--volume /\S+:(\S+)", options):
+                    inside = inside.replace(f"{mounted}/", f"{folder}/saved/")
                 subprocess.run(["sh", "-c", inside], cwd=folder, env=ledger, check=True)
                 continue
             stack.enter_context(database(folder, postgres, services["database"]["environment"]))
@@ -113,3 +116,8 @@ def test_compose_accepts_the_use_and_the_service_starts_with_what_it_yields(fold
         host = {"Host": "ha-dong.thidua.tinh.example"} if use == "many" else {}
         answer = httpx2.get(f"http://127.0.0.1:{port}/readyz", headers=host, timeout=60)
         assert answer.status_code == 200, answer.text
+    if use == "one":
+        (saved,) = (folder / "saved").iterdir()
+        with tarfile.open(saved) as archive:
+            assert "keys/app.key" in archive.getnames()
+        assert saved.stat().st_mode & 0o077 == 0
