@@ -53,7 +53,7 @@ def read_everything(place):
 
 
 def test_every_format_is_tried():
-    assert len(FORMATS) == 10
+    assert len(FORMATS) == 11
 
 
 @pytest.mark.parametrize("kept_in", FORMATS, ids=lambda path: path.name)
