@@ -13,13 +13,8 @@ import pytest
 
 from tests.architecture import interface
 
-WITHDRAWN = {
-    "BatchView lost .moved",
-    "Settings lost .linked_only",
-    "Settings lost linked_only",
-    "environment lost THIDUA_LINKED_ONLY",
-}
-"""What was taken away on purpose. The changelog gives the upgrade step for each."""
+WITHDRAWN = {"Unknown lost .among", "Unknown lost .sought", "Unknown.among is gone"}
+"""What was taken away on purpose. The changelog has a step for each that the manual named."""
 
 
 def released(kind: str) -> dict[str, set[str]]:
