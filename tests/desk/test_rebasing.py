@@ -95,6 +95,24 @@ def test_a_saved_draft_takes_over_what_a_clerk_entered_and_may_then_undo_it(offi
     assert last_sent(office) == (380, 70, [])
 
 
+def test_what_a_page_takes_from_the_ledger_replaces_nothing_that_a_colleague_typed(office, unit):
+    office.submitted(A)
+    stale = send(unit, unit.read(SHEET), {NOTE: "Xem phụ lục"}, do="save")
+    office.submitted(A, I_1="355")
+    send(unit, unit.read(SHEET), {I1: "350"}, do="save")
+    sheet = send(unit, stale, {I3: "70"}, do="save")
+    assert [sheet.main.one("input", name=n).attributes["value"] for n in (I1, I3)] == ["350", "70"]
+
+
+def test_a_change_does_not_pass_to_the_criterion_that_a_renumbering_gave_its_code():
+    def row(name, most):
+        return [("criteria.1.code", "I.3"), ("criteria.1.name", name), ("criteria.1.max", most)]
+
+    then, typed, now = row("Cũ", "20"), row("Khác", "20"), row("Cũ", "30")
+    assert merged(then, typed, now) == typed
+    assert [change.is_taken for change in differences(then, typed, now)] == [False]
+
+
 @pytest.mark.parametrize(("answer", "points"), [("leave", 355), ("go", 360)])
 def test_a_clash_is_asked_about_before_anything_is_recorded(office, unit, answer, points):
     office.submitted(A)

@@ -31,6 +31,8 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
     if (!page.getElementById("_form")) throw new Error("no form came back");
     history.replaceState(null, "", answer.url.split("#")[0]); // so that a reload opens the draft
     if (button === "save") takeOver(page, sent);
+    // A list from a draft that was merged with the ledger does not fit the rest of this page.
+    else if (page.querySelector("[name=_opened]")?.value !== form.elements._opened?.value) location.reload();
     const news = page.querySelector("#overtaken *"); // read first: `swap` takes it out of that page
     swap(page.querySelectorAll("[data-live]"));
     document.querySelectorAll("[data-unsaved]").forEach((part) => (part.hidden = true));

@@ -58,7 +58,11 @@ def differences(then: Typed, typed: Typed, now: Typed, *, adds: bool = True) -> 
             prefixes[key] = _free_prefix(key[0], previous, {*prefixes.values()})
         prefix = previous = prefixes[key]
         versions = [rows.get(key) for rows in (old_rows, own_rows, new_rows)]
-        parts = [""] if None in versions else _parts(*old_rows[key], *new_rows[key])
+        # A row with another name may be another criterion, which a renumbering gave this code.
+        is_whole = None in versions or (
+            key and len({dict(r or ()).get("name") for r in versions}) > 1
+        )
+        parts = [""] if is_whole else _parts(*old_rows[key], *new_rows[key])
         for part in parts:
             name = (prefix + part).removesuffix(".")
             old, own, new = (

@@ -7,8 +7,6 @@ from ledger.kernel.actors import Actor, Role
 from ledger.ledger import Ledger
 from ledger.questions.organising.present_roles import work_context
 
-SHARED_ACTS = frozenset(name for name, action in ACTIONS.items() if action.offer.shared)
-"""The acts with many lines, which one person rarely fills in alone."""
 _LEADERS = frozenset({Role.HEAD, Role.DEPUTY})
 
 
@@ -18,7 +16,7 @@ def owner(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -> s
     A cluster's leaders in a season share the forms about that cluster and season. Other forms
     are shared by everyone with the same role in the same organisation.
     """
-    if act not in SHARED_ACTS:
+    if act not in ACTIONS or not ACTIONS[act].offer.shared:
         return None
     if actor.role in _LEADERS:
         cluster = place.get("cluster")

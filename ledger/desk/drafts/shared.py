@@ -36,6 +36,7 @@ from ledger.desk.drafts.forms import (
 )
 from ledger.desk.drafts.ownership import owners
 from ledger.desk.drafts.rebasing import rebased
+from ledger.desk.drafts.reissues import REMARK
 from ledger.desk.forms.open_matters import is_draft_obsolete
 from ledger.kernel.actors import Actor
 from ledger.ledger import Ledger
@@ -53,6 +54,7 @@ _SAVES = (
     "select distinct on (field) field, typed from desk.saves"
     " where form = %s and (n <= %s or page = %s) order by field, n desc"
 )
+_OF_PAGE = "select field from desk.saves where form = %s and page = %s"
 _ERASED_SINCE = "select field from desk.saves where form = %s and n > %s and field ^@ %s"
 _LAST_AUTHORS = "select distinct on (field) field, person from desk.saves where form = %s order by field, n desc"  # noqa: E501
 _SAVE = (
@@ -268,18 +270,30 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     """
     pending_form(ledger, owner, act, place)  # called for its effect: it rebases the stored draft
     page_form = _rebased_page(ledger, by, act, place, typed, opened)
-    typed, opened = page_form.typed, page_form.opened_position or ledger.journal.head()[0]
+    opened = page_form.opened_position or ledger.journal.head()[0]
     with ledger.glancing() as connection, connection.transaction():
         connection.execute(DELETE_EXPIRED_FORMS)
         form = _lock_or_begin(connection, by, owner, act, place, opened, begun_with)
-        moves = renumbering(typed, form.typed)  # from the page's row numbers to the draft's
-        typed = [(renumber_field(name, moves), value) for name, value in typed]
+        moves = renumbering(
+            page_form.typed, form.typed
+        )  # from the page's row numbers to the draft's
+        sent, typed = (
+            [(renumber_field(name, moves), value) for name, value in fields]
+            for fields in (typed, page_form.typed)
+        )
         page = page._replace(
             field_prefixes=[renumber_field(part, moves) for part in page.field_prefixes]
         )
-        return _store_changes(
-            connection, form, _changes(connection, form, typed, page), by, page.id
-        )
+        changes = _changes(connection, form, typed, page)
+        if OVERTAKEN_SINCE in dict(typed):
+            # What the rebase took from the ledger is no edit, and must not replace a colleague's.
+            own_fields = {field for (field,) in connection.execute(_OF_PAGE, (form.id, page.id))}
+            before, after, subjects = _by_field(sent), _by_field(typed), row_subjects(form.typed)
+            for field in changes.keys() - own_fields - REBASE_FIELDS - {REMARK}:
+                is_same_row = page.form == form.id or subjects.get(row_of(field), not row_of(field))
+                if is_same_row and before.get(field) != after.get(field):
+                    del changes[field]
+        return _store_changes(connection, form, changes, by, page.id)
 
 
 def stored_name(ledger: Ledger, form: Form, fields: Typed, opened_at: int, name: str) -> str:
