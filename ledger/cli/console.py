@@ -120,9 +120,9 @@ def refusal_lines(answer: LedgerError) -> Iterator[str]:
         if is_english():
             field = ".".join(map(str, error.path)) if shows_field or error.line else ""
             prefix = f"{field}: " if field else ""
-            yield f"{prefix}{in_english(error)}"
+            yield join_messages("", [prefix, in_english(error)])
             if not english_of(error.says):
-                yield f"  (in Vietnamese) {error.says}"
+                yield join_messages("", ["  (in Vietnamese) ", error.says])
         else:
             yield says
     yield from getattr(answer, "__notes__", ())

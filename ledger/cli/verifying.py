@@ -35,7 +35,7 @@ from ledger.cli.screen import All, is_brief, say_lines
 from ledger.english.phrases import phrase
 from ledger.journal.checking.verdict import WHAT_TO_DO, VerdictFile
 from ledger.journal.server.embedded import ServerUnavailable
-from ledger.kernel.bilingual import both, join_messages, prefer_english
+from ledger.kernel.bilingual import as_layout, both, join_messages, prefer_english
 from ledger.kernel.chosen_language import in_chosen_language, mark_untranslated, message_of
 from ledger.kernel.system_errors import describe_os_error
 from ledger.log.alarm import CannotRun
@@ -129,7 +129,8 @@ def _say_not_verified(error: Exception) -> None:
     english = str(error)
     if isinstance(error, ServerUnavailable):
         english = mark_untranslated(message_of(error))
-    complain(both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}"))
+    message = both(f"không kiểm tra được: {says}", f"Not verified: {prefer_english(english)}")
+    complain(as_layout(message))
 
 
 def _save_checkpoint(file: Path, result: VerificationResult, *, replace: bool) -> None:

@@ -83,7 +83,7 @@ def clause_command(
         say(tr("bản dựng của sổ cái, không phải văn bản; nguồn: {source}", source=answer.source))
     pointer = " (the Vietnamese original; docs/rules.md explains the rules in English)"
     say(answer.id + (pointer if is_english() and under in SHIPPED else ""))
-    say(f"{answer.label} {answer.text}".strip())
+    say(as_layout(f"{answer.label} {answer.text}".strip()))  # nothing of ours follows it
 
 
 @app.command("assess")

@@ -18,7 +18,7 @@ from typing import Annotated
 import typer
 from starlette.applications import Starlette
 
-from ledger.cli.console import complain, content_of, say
+from ledger.cli.console import complain, content_of, say, say_file
 from ledger.kernel import durable
 from ledger.kernel.bilingual import as_layout
 from ledger.kernel.system_errors import path_exists
@@ -103,7 +103,7 @@ def witness_command(
     if invite is not None:
         durable.write_first(secret, secrets.token_hex(32).encode(), mode=0o600)
         appointment = Appointment(invite, key.vkey, secret.read_text(), called or "", independent)
-        return say(appointment.text().rstrip())
+        return say_file(appointment.text())
     app = witness_app(witness, lambda: secret.read_text() if path_exists(secret) else "")
     return _serve(settings, app, f"Nhân chứng {key.vkey}")
 
