@@ -11,7 +11,8 @@ from api.contract import errors, headers
 from api.dependencies import By, CurrentActor, CurrentLedger, IdempotencyKey, api_router
 from api.problems import NotServed
 from ledger.acts.policy import holds_writing_role
-from ledger.desk.drafts.paper_files import FILE_BYTES, FILE_KINDS, ZIP, is_of_kind
+from ledger.desk.drafts.paper_files import FILE_BYTES, is_of_kind
+from ledger.journal.beside.document_files import FILE_KINDS, ZIP
 from ledger.kernel.refusals import NotAllowed
 from ledger.kernel.values import Value
 from ledger.questions.inspecting.signatures import SignaturesView, file_signatures

@@ -10,7 +10,8 @@ import pytest
 from docx import Document
 from openpyxl import Workbook
 
-from ledger.desk.drafts.paper_files import FILE_BYTES, FILE_KINDS
+from ledger.desk.drafts.paper_files import FILE_BYTES
+from ledger.journal.beside.document_files import FILE_KINDS
 from tests.api.office import ADJUSTED, CARD, HEAD, LINES, UNIT
 from tests.api.test_acts import problem
 

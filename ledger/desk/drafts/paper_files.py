@@ -1,12 +1,11 @@
 """The kinds of files that can be stored as the copy of a document (tệp của văn bản)."""
 
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
-from collections.abc import Mapping
 from hashlib import sha256
 from pathlib import PurePath
 from typing import NamedTuple
 
-from ledger.journal.beside.document_files import file_insertion
+from ledger.journal.beside.document_files import FILE_KINDS, file_insertion
 from ledger.journal.statements import Write
 from ledger.kernel.bilingual import both
 from ledger.proofs.paper_signatures.report import from_header
@@ -14,20 +13,6 @@ from ledger.proofs.paper_signatures.report import from_header
 FILE_BYTES = 10 * 1024 * 1024
 """The largest file that is stored."""
 
-_OFFICE = "application/vnd.openxmlformats-officedocument"
-ZIP = b"PK\x03\x04"
-FILE_KINDS: Mapping[str, tuple[str, bytes]] = {
-    "application/pdf": ("pdf", b"%PDF-"),
-    f"{_OFFICE}.wordprocessingml.document": ("docx", ZIP),
-    f"{_OFFICE}.spreadsheetml.sheet": ("xlsx", ZIP),
-    "image/png": ("png", b"\x89PNG\r\n\x1a\n"),
-    "image/jpeg": ("jpg", b"\xff\xd8\xff"),
-    "text/plain": ("txt", b""),
-    "text/csv": ("csv", b""),
-    "application/vnd.ms-excel": ("xls", b"\xd0\xcf\x11\xe0"),
-    "application/vnd.oasis.opendocument.spreadsheet": ("ods", ZIP),
-}
-"""By accepted media type: the extension for downloads, and the bytes that a file starts with."""
 _BY_ENDING = {ending: kind for kind, (ending, _) in FILE_KINDS.items()} | {"jpeg": "image/jpeg"}
 
 

@@ -24,7 +24,7 @@ from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.scorecard.stages import Layer
 from ledger.aggregates.season import Season
-from ledger.desk.drafts.paper_files import FILE_BYTES, FILE_KINDS, SentFile
+from ledger.desk.drafts.paper_files import FILE_BYTES, SentFile
 from ledger.importing.flat_files.facts import DEFAULT_STATUS, FILES, ROLES, Row
 from ledger.importing.flat_files.folder import FlatFolder, read_folder
 from ledger.importing.flat_files.other_matters import is_no
@@ -34,6 +34,7 @@ from ledger.importing.flat_files.tables import RATINGS, REPRIMANDS
 from ledger.importing.matching import load_key
 from ledger.importing.season_files import init, season_load
 from ledger.importing.season_files.season_toml import SeasonToml
+from ledger.journal.beside.document_files import FILE_KINDS
 from ledger.journal.cut import Cut
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.bilingual import both, english_of, prefer_english

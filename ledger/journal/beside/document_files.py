@@ -1,6 +1,6 @@
 """Files of documents (văn bản), stored by their SHA-256, which a document's `file` refers to."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from hashlib import sha256
 from typing import Any, NamedTuple
 
@@ -15,6 +15,20 @@ from ledger.journal.server.closing import refusal
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Actor
 
+_OFFICE = "application/vnd.openxmlformats-officedocument"
+ZIP = b"PK\x03\x04"
+FILE_KINDS: Mapping[str, tuple[str, bytes]] = {
+    "application/pdf": ("pdf", b"%PDF-"),
+    f"{_OFFICE}.wordprocessingml.document": ("docx", ZIP),
+    f"{_OFFICE}.spreadsheetml.sheet": ("xlsx", ZIP),
+    "image/png": ("png", b"\x89PNG\r\n\x1a\n"),
+    "image/jpeg": ("jpg", b"\xff\xd8\xff"),
+    "text/plain": ("txt", b""),
+    "text/csv": ("csv", b""),
+    "application/vnd.ms-excel": ("xls", b"\xd0\xcf\x11\xe0"),
+    "application/vnd.oasis.opendocument.spreadsheet": ("ods", ZIP),
+}
+"""By accepted media type: the extension for downloads, and the bytes that a file starts with."""
 _STORE = (
     "insert into ledger.files (sha256, media_type, body) values (%s, %s, %s) on conflict do nothing"
 )

@@ -9,7 +9,7 @@ from collections.abc import Collection
 from itertools import product
 
 from ledger.aggregates.role_binding import HeldRole
-from ledger.journal.beside.document_files import upload_request
+from ledger.journal.beside.document_files import FILE_KINDS, upload_request
 from ledger.journal.journal import fingerprint
 from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import standing
@@ -22,10 +22,7 @@ _CITING = (
 )
 _IS_CITED = f"select true from ({_CITING} offset 0) citing where not was_voided limit 1"  # noqa: S608
 _PUBLISHED = "select true from desk.papers where sha256 = %s or signed = %s limit 1"
-_UPLOADS = (
-    "select c.person, c.fingerprint, f.media_type from ledger.commands c"
-    " join ledger.files f on f.sha256 = c.file where c.file = %s"
-)
+_UPLOADS = "select person, fingerprint from ledger.commands where file = %s"
 
 
 def is_open_to(ledger: Ledger, file: str, roles: Collection[HeldRole]) -> bool:
@@ -46,5 +43,5 @@ def is_open_to(ledger: Ledger, file: str, roles: Collection[HeldRole]) -> bool:
     uploads = ledger.rows(_UPLOADS, (file,))
     return any(
         fingerprint(upload_request(file, kind, Actor(person=person, body=body, role=role))) == mark
-        for (person, mark, kind), body, role in product(uploads, bodies, Role)
+        for (person, mark), kind, body, role in product(uploads, FILE_KINDS, bodies, Role)
     )
