@@ -101,14 +101,16 @@ def _compute_description(app: FastAPI) -> dict[str, Any]:
         schema.pop("$defs", None)
         schemas[model.__name__] = schema
     schemas.update(row_schemas())
+    for_writing = "A POST must also send the service's own address as `Origin`."
+    cookie = {"type": "apiKey", "in": "cookie", "description": for_writing}
     parts["securitySchemes"] = {
         "bearer": {
             "type": "http",
             "scheme": "bearer",
             "bearerFormat": "at+jwt (RFC 9068), hoặc khóa ghi sổ (thidua_…)",
         },
-        "session": {"type": "apiKey", "in": "cookie", "name": COOKIE},
-        "sessionOverHttps": {"type": "apiKey", "in": "cookie", "name": SECURE_COOKIE},
+        "session": cookie | {"name": COOKIE},
+        "sessionOverHttps": cookie | {"name": SECURE_COOKIE},
         "readingPass": {
             "type": "http",
             "scheme": "bearer",

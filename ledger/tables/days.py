@@ -20,8 +20,10 @@ NUMERIC_DAY = re.compile(
 )
 """A date in digits. The caller decides whether day or month is first, and rewrites it as ISO."""
 
-_INSTANT = re.compile(r"\d{4}-\d\d-\d\d(?:T| (?=\d\d:\d\d:))[\d:.,]+(?:Z|[-+]\d\d(?::?\d\d)?)")
-"""ISO 8601 with an offset. A space may replace the T if seconds follow, as in RFC 3339."""
+_INSTANT = re.compile(
+    r"(?i)\d{4}-\d\d-\d\d(?! \d\d:\d\d-)[T ][\d:.,]+(?:Z|(?:\+\d\d|-0\d|-1[0-2])(?::?\d\d)?)"
+)
+"""ISO 8601 with an offset that exists. A space may replace the T, but «08:00-11:00» is a span."""
 _LONGEST = 80
 _MONTH_NUMBERS = {
     "mười một": 11, "mười hai": 12, "chạp": 12, "một": 1, "giêng": 1, "hai": 2, "ba": 3, "tư": 4,
@@ -57,9 +59,8 @@ def instant_in(text: str) -> datetime | None:
     ('2024-12-17 03:00:00+07:00', None)
     """
     try:
-        return (
-            datetime.fromisoformat(text).astimezone(VIETNAM) if _INSTANT.fullmatch(text) else None
-        )
+        instant = _INSTANT.fullmatch(text) and datetime.fromisoformat(text.upper())
+        return instant.astimezone(VIETNAM) if instant else None
     except ValueError, OverflowError:
         return None
 

@@ -66,7 +66,7 @@ def _bad_byte_error(raw: bytes, encoding: str, offset: int) -> UnreadableFile:
     western_text = sample.decode("cp1252", "replace")
     for font, convert in (("TCVN3 (ABC)", from_tcvn3), ("VNI", from_vni)):
         good, bad = count_accented_words(convert(western_text))
-        if good > bad * 2:
+        if good > bad * 2 and 0 not in sample:  # UTF-16 has NULs, and no old font
             return UnreadableFile(f"gõ bằng phông chữ cũ {font}", CONVERT_FONT_HINT, line)
     says = both(
         f"không phải {encoding} (gặp byte 0x{raw[offset]:02X}), không rõ bảng mã",

@@ -144,6 +144,9 @@ def test_a_cell_is_read_as_shown_or_refused_by_its_place(way, seed):
         "14 giờ 30 ngày 16/12/2024",
         "Thứ Hai, 16/12/2024",
         "Monday, December 16th, 2024",
+        "2024-12-15 18:30Z",
+        "2024-12-15 18:30+00:00",
+        "2024-12-15t18:30:00z",
         "ngày 16 tháng mười hai năm 2024",
     ],
 )
@@ -162,6 +165,8 @@ def test_a_day_with_a_time_a_zone_or_a_months_name_is_its_day_in_vietnam(text):
         ("05/12/2024 20:00:00-05:00", 20),
         ("5 Dec 2024 20:00 UTC", 20),
         ("2024-12-05 20:00 CST", 20),
+        ("2024-12-05T14:00-16:00", 14),
+        ("2024-12-05 08:00-11:00", 8),
         ("Thu Dec 05 2024 23:00:00 GMT+0700 (Indochina Time)", 23),
     ],
 )

@@ -84,6 +84,12 @@ def test_utf_16_without_its_byte_order_mark_is_refused(encoding):
         open_sheets("units.csv", OFFICE.encode(encoding))
 
 
+def test_damaged_utf_16_is_not_blamed_on_an_old_font():
+    raw = "a,b\nThiếu số liệu quý IV của phường,1".encode("utf-16")
+    with pytest.raises(UnreadableFile, match="UTF-16"):
+        open_sheets("units.csv", raw.replace(b"\xbf\x1e", b"\xbf\xd8"))
+
+
 def test_utf_16_that_is_cut_off_is_refused_with_its_row():
     with pytest.raises(UnreadableFile, match=r"UTF-16 \(gặp byte 0x50") as refusal:
         open_sheets("units.csv", f"{OFFICE}P".encode("utf-16")[:-1])
