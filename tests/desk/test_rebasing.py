@@ -104,6 +104,41 @@ def test_what_a_page_takes_from_the_ledger_replaces_nothing_that_a_colleague_typ
     assert [sheet.main.one("input", name=n).attributes["value"] for n in (I1, I3)] == ["350", "70"]
 
 
+def evidence(office):
+    history = office.stand.journal.history(office.card(A).stream)
+    return [(paper.number, paper.date.day) for paper in history[-1].facts.lines[0].evidence]
+
+
+def add_evidence(unit, page, printed, do):
+    added = send(unit, page, do="add:lines.0.evidence")
+    names = [name for name in as_typed(added.main) if name.startswith("lines.0.evidence.")]
+    return send(unit, added, {[n for n in names if n.endswith("printed")][-1]: printed}, do)
+
+
+def test_two_people_add_evidence_to_one_criterion_of_a_draft(office, unit):
+    office.submitted(A)
+    first, second = unit.read(SHEET), unit.read(SHEET)
+    add_evidence(unit, first, "Báo cáo số 63/BC ngày 03/12/2024", "save")
+    confirm(unit, add_evidence(unit, second, "Báo cáo số 64/BC ngày 04/12/2024", "check"))
+    assert evidence(office) == [("63", 3), ("64", 4)]
+
+
+def test_the_details_of_evidence_that_is_sent_again_follow_its_line(office, unit):
+    office.submitted(A)
+    confirm(unit, add_evidence(unit, unit.read(SHEET), "Báo cáo số 11/BC ngày 5/12/2024", "check"))
+    other = {"lines.0.evidence.0.printed": "Báo cáo số 99/BC ngày 08/12/2024"}
+    confirm(unit, send(unit, unit.read(SHEET), other))
+    assert evidence(office) == [("99", 8)]
+
+
+def test_the_check_page_names_the_draft_figure_that_its_author_replaced(office, unit):
+    office.submitted(A)
+    first, second = unit.read(SHEET), unit.read(SHEET)
+    send(unit, first, {I3: "30"}, do="save")
+    said = send(unit, second, {I3: "31"}).main.one(id="twice").text
+    assert all(words in said for words in ("I.3", "31", "«30»"))
+
+
 def test_a_change_does_not_pass_to_the_criterion_that_a_renumbering_gave_its_code():
     def row(name, most):
         return [("criteria.1.code", "I.3"), ("criteria.1.name", name), ("criteria.1.max", most)]
@@ -244,6 +279,7 @@ def test_a_letterhead_keeps_anothers_change_and_asks_about_a_clash(at_desk):
     head.send(url, **old | {"symbol": "CTĐ", "place": "Hà Đông"})
     back = Read(head.client.post(url, data=old | {"place": "Hà Nội"}, headers=HTML))
     assert "Hà Đông" in back.main.one(id="place-fault-1").text
+    assert back.main.one(role="alert").text.startswith("Chưa lưu")
     saved = as_typed(head.send(url, **as_typed(back.main.one("form"))).main.one("form"))
     assert (saved["symbol"], saved["place"]) == (["CTĐ"], ["Hà Nội"])
 

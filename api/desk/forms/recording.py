@@ -77,7 +77,7 @@ from ledger.desk.forms.dispute_fields import normalise_dispute_input
 from ledger.desk.forms.form_fields import FormInput
 from ledger.desk.forms.non_proposal_reasons import with_reasons_moved
 from ledger.desk.forms.reprimand_batch import place_with_month_batch
-from ledger.desk.forms.rows import DROP, apply_row_button, list_of_button
+from ledger.desk.forms.rows import ADD, DROP, apply_row_button, list_of_button
 from ledger.desk.signing.paper_drafts import outdated_draft_day, paper_field
 from ledger.desk.signing.papers import mismatch_notices, outdated_among
 from ledger.importing.documents.concurrent_imports import plan_basis
@@ -221,7 +221,12 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Submission) -> F
     place = {name: submission.place.get(name, "") for name in action.parameters}
     corrects = is_correction(submission.typed)
     sheet = None if corrects else SHEETS.get(act)
-    inputs = apply_row_button(submission.typed, submission.controls.get("_do", ""))
+    button = submission.controls.get("_do", "")
+    # The `owner` of a draft is the group that shares it; not every command has one.
+    is_private = corrects or (not sheet and began_from_letter(ledger, hat, submission))
+    owner = None if is_private else ownership.owner(ledger, hat.actor, act, place)
+    draft = owner and button.startswith(ADD) and shared.pending_form(ledger, owner, act, place)
+    inputs = apply_row_button(submission.typed, button, draft.typed if draft else ())
     inputs = sheet.normalise(inputs) if sheet else inputs
     inputs = _normalise_for_act(ledger, hat, act, place, inputs, submission)
     opened_at = _number(submission.controls.get("_opened", ""))
@@ -229,9 +234,7 @@ def stored_form(ledger: Ledger, hat: Hat, act: str, submission: Submission) -> F
         inputs = with_document_details(
             ledger, hat.actor, inputs, _uploads_by_field(ledger, hat, submission)
         )
-    is_private = corrects or (not sheet and began_from_letter(ledger, hat, submission))
-    # The `owner` of a draft is the group that shares it; not every command has one.
-    if not is_private and (owner := ownership.owner(ledger, hat.actor, act, place)):
+    if owner:
         page = _opened_page(submission.controls)
         shown_form = (
             forms.form(ledger, page.form, "", [owner]) if submission.controls.get(SHOWN) else None
@@ -370,6 +373,7 @@ def _check_page(
         action=action_of(form.act),
         place=place_of_form(ledger, hat, form, names, events),
         found=trial,
+        twice=shared.edit_conflicts(ledger, form) if form.owner else [],
         notices=[
             *(trial.rehearsal.notices if trial.rehearsal else ()),
             *renumbering_warnings,

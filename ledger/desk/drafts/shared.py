@@ -114,6 +114,8 @@ class EditConflict(NamedTuple):
     """A field in which two people typed: the later `text` replaced `overwritten_text`."""
 
     field: str
+    subject: tuple[str, ...]
+    """The codes that the field's row is about."""
     text: str
     overwritten_text: str
     person: str
@@ -337,8 +339,15 @@ def _store_changes(
 
 def edit_conflicts(ledger: Ledger, form: Form) -> list[EditConflict]:
     """Return the fields in which the last author replaced what somebody else had just typed."""
+    subjects = row_subjects(form.typed)
     return [
-        EditConflict(field, "; ".join(now), "; ".join(over), *people)
+        EditConflict(
+            field,
+            tuple(code for _, code in subjects.get(row_of(field), ())),
+            "; ".join(now),
+            "; ".join(over),
+            *people,
+        )
         for field, now, over, *people in ledger.rows(_EDIT_CONFLICTS, (form.id,))
     ]
 

@@ -11,6 +11,7 @@ from unicodedata import normalize
 from ledger.desk.drafts.forms import Typed
 from ledger.desk.drafts.uploads import Upload
 from ledger.kernel.values import PRINTED_DAY, PRINTED_SUBJECT, VIETNAM, printed_day, printed_number
+from ledger.tables.cells import typed_day
 
 _DETAIL_LABELS = {"number": "số", "symbol": "ký hiệu", "date": "ngày", "subject": "trích yếu"}
 
@@ -54,6 +55,18 @@ def with_parsed_details(fields: Typed) -> Typed:
         for part, value in details.items()
     )
     return [*fields, *extra_fields]
+
+
+def without_parsed_details(fields: Typed) -> Typed:
+    """Return prefilled fields without the details that their line gives, so that they follow it."""
+    parsed = dict(with_parsed_details([field for field in fields if field[0].endswith(".printed")]))
+
+    def is_parsed(name: str, value: str) -> bool:
+        if name.endswith(".date"):
+            return typed_day(parsed.get(name, "")) == typed_day(value)
+        return parsed.get(name) == value and not name.endswith(".printed")
+
+    return [field for field in fields if not is_parsed(*field)]
 
 
 def describe_parsed_details(fields: Typed) -> dict[str, str]:

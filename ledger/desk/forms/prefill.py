@@ -31,6 +31,7 @@ from ledger.aggregates.guidance import DossierItem, Quota
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import Addressee, LineNote, SelfScored
 from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.citation_details import without_parsed_details
 from ledger.desk.forms.fields import OWN_ADDRESS, SEEN
 from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormField
 from ledger.desk.forms.reprimand_fields import reversal_defaults
@@ -253,7 +254,8 @@ def _last_sent_details(
         sent_lines = (line for line in last.lines if line.criterion == criterion)
         for line in sent_lines:
             for part in ("measured", "key", "evidence"):
-                yield from value_as_fields(getattr(line, part), f"{row}.{part}")
+                fields = value_as_fields(getattr(line, part), f"{row}.{part}")
+                yield from without_parsed_details([*fields])
     elif item is LineNote:
         yield from (
             (f"{row}.note", remark.note) for remark in last.notes if remark.criterion == criterion

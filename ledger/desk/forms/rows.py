@@ -26,8 +26,10 @@ ROW_NUMBER_GAP = 1024
 _MIN_GAP = 2
 
 
-def apply_row_button(fields: Typed, do: str) -> Typed:
+def apply_row_button(fields: Typed, do: str, draft: Typed = ()) -> Typed:
     """Return the fields after the button `do` has added, dropped or filled rows.
+
+    An added row takes no number that a colleague's row has in the shared `draft`.
 
     >>> apply_row_button([("lines.0.a", "1"), ("lines.1.a", "2")], "drop:lines.0")
     [('lines.1.a', '2')]
@@ -66,7 +68,7 @@ def apply_row_button(fields: Typed, do: str) -> Typed:
         return [*other_fields, *((name, value) for name in empty)]
     if do.startswith(ADD):
         rows = do.removeprefix(ADD)
-        last = FormInput(fields).row_numbers(rows)[-1]
+        last = FormInput([*fields, *draft]).row_numbers(rows)[-1]
         return [*fields, (f"{rows}.{last + 1}.{PREFILLED_MARKER}", "")]
     return fields
 
