@@ -60,7 +60,7 @@ def is_brief(*, whole: bool = False) -> bool:
 
 
 def wrap_for_terminal(*texts: str) -> list[str]:
-    """Wrap texts to the terminal's width, with a hanging indent after a number or bullet."""
+    """Wrap texts to the terminal's width, with a hanging indent."""
     width = get_terminal_size().columns
     lines = []
     printable_texts = (printable(text) for text in texts if text)
@@ -68,11 +68,12 @@ def wrap_for_terminal(*texts: str) -> list[str]:
         if len(line) <= width or _TO_COPY.search(line):
             lines.append(line)
             continue
-        hang = " " * len(_MARGIN.findall(line)[0])
+        margin = _MARGIN.findall(line)[0]
+        hang = " " * (len(margin) + 2)  # deeper than a next line of ours, which it could imitate
         # A typed bullet or number must not begin a line, as ours do; `wrap` never breaks at NUL.
-        glued = _BEFORE_MARK.sub(lambda spaces: "\0" * len(spaces[0]), line[len(hang) :])
+        glued = _BEFORE_MARK.sub(lambda spaces: "\0" * len(spaces[0]), line[len(margin) :])
         parts = wrap(
-            line[: len(hang)] + glued, width, subsequent_indent=hang, break_long_words=False,
+            margin + glued, width, subsequent_indent=hang, break_long_words=False,
             break_on_hyphens=False,
         )  # fmt: skip
         lines += (part.replace("\0", " ") for part in parts)

@@ -48,7 +48,7 @@ from ledger.importing.season_files import season_load
 from ledger.importing.season_files.summary_comparison import compare_summary
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Actor
-from ledger.kernel.bilingual import both, join_messages
+from ledger.kernel.bilingual import as_layout, both, join_messages
 from ledger.kernel.chosen_language import mark_untranslated
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.json_input import FaultyInput, InputEntry, PartlyRead, lines_of, parse_strictly
@@ -124,7 +124,7 @@ def act_command(
             # The act's own help; without an act, this command's `--help` or the list of acts.
             general_help = [context.get_help()] if wants_help and not action else []
             page = help_of(action) if action else general_help
-            say(join_messages("\n", page or list_of_acts()))
+            say(join_messages("\n", map(as_layout, page or list_of_acts())))
             return
         if who is None:
             raise typer.BadParameter(

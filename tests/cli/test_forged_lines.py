@@ -86,3 +86,10 @@ def test_wrapping_brings_no_typed_bullet_to_the_start_of_a_line(monkeypatch):
         _, *rest = wrap_for_terminal(f"  lý do: {'x' * padding} y{' ' * padding} {STEP}")
         assert rest
         assert not [line for line in rest if line.lstrip().startswith("·")]
+        assert all(line.startswith("    ") for line in rest)
+
+
+@pytest.mark.parametrize("words", [("act",), ("act", "dispute.raise"), ("verify",)])
+def test_a_page_of_help_keeps_its_lines(stand, thidua, words):
+    status, printed, _ = thidua(Office(stand), *words, "--help")
+    assert (status, "¶" in printed, printed.count("\n") > 5) == (0, False, True)
