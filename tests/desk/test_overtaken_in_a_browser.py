@@ -62,10 +62,21 @@ def test_a_sheet_that_is_overtaken_says_so_where_the_user_types(office, open_pag
     page.goto(f"/desk/{A}:MEMBER/seasons/2024/units/{A}/self-score")
     office.submitted(A, I_1="355")
     page.fill("[name='lines.2.points']", "70")
-    warning = page.locator("[data-overtaken]")
+    warning = page.get_by_text("Sổ vừa thay đổi")
     warning.wait_for()
     assert 0 < warning.bounding_box()["y"] < page.viewport_size["height"] - 20
     assert page.input_value("[name='lines.0.points']") == "355,00"
     page.click(CHECK)
     page.click("button[value=record]")
     assert (office.card(A).own["I.1"], office.card(A).own["I.3"]) == (355, 70)
+
+
+def test_replacing_a_colleagues_figure_is_said_where_the_user_types(office, open_page):
+    tabs = [open_page(person=member(A).person, scripts=True, width=390) for _ in range(2)]
+    for tab in tabs:
+        tab.goto(f"/desk/{A}:MEMBER/seasons/2024/units/{A}/self-score")
+    for tab, points in zip(tabs, ("30", "31"), strict=True):
+        tab.fill("[name='lines.2.points']", points)
+        tab.get_by_text("Đã lưu nháp").wait_for()
+    warning = tabs[1].get_by_text("Hai người cùng sửa: xem").bounding_box()
+    assert 0 < warning["y"] < tabs[1].viewport_size["height"] - 20

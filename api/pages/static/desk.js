@@ -33,10 +33,10 @@ for (const form of document.querySelectorAll("form[data-draft]")) {
     if (button === "save") takeOver(page, sent);
     // A list from a draft that was merged with the ledger does not fit the rest of this page.
     else if (page.querySelector("[name=_opened]")?.value !== form.elements._opened?.value) location.reload();
-    const news = page.querySelector("#overtaken *"); // read first: `swap` takes it out of that page
+    // Each warning in the bar links to its notice. These are read first: `swap` takes them out of that page.
+    for (const part of document.querySelectorAll("[data-warns]")) part.hidden = !page.querySelector(`${part.firstChild.hash} *`);
     swap(page.querySelectorAll("[data-live]"));
     document.querySelectorAll("[data-unsaved]").forEach((part) => (part.hidden = true));
-    document.querySelectorAll("[data-overtaken]").forEach((part) => (part.hidden = !news));
     return page;
   };
   // A part in which somebody works stays as it is. A field for a file comes back empty, with the name of the file that
