@@ -19,8 +19,7 @@ def test_what_the_manual_copies_out_of_a_container_is_closed_to_others(tmp_path)
     pages = (page.read_text("utf-8") for page in (CLONE / "docs/operator").glob("*.md"))
     lines = [line for page in pages for line in page.splitlines() if line.startswith("    ")]
     copying = [line for line in lines if "docker compose" in line and " > " in line]
-    (keys := tmp_path / "NƠI_GIỮ_KHÓA").mkdir()
     script = "\n".join(["docker() { echo secret; }", *copying])
     subprocess.run(["bash", "-ec", script], cwd=tmp_path, umask=0o022, check=True)
-    files = [*tmp_path.glob("*.backup"), *keys.iterdir()]
-    assert [file.stat().st_mode & 0o777 for file in files] == [0o600, 0o600]
+    # The container itself writes the archive of the keys; `test_compose_uses.py` checks its mode.
+    assert [file.stat().st_mode & 0o777 for file in tmp_path.iterdir()] == [0o600]
