@@ -31,7 +31,7 @@ def files_named(body: BaseModel) -> list[str]:
     return [file.sha256 for file in _files_in(body, ())]
 
 
-def missing_file_errors(ledger: Ledger, body: BaseModel, by: Actor) -> list[Refused]:
+def missing_file_errors(ledger: Ledger, body: BaseModel, author: Actor) -> list[Refused]:
     """Return a refusal for each file that the body names and the ledger has not stored.
 
     A file that the author may not have counts as missing, since citing it would publish it.
@@ -39,7 +39,7 @@ def missing_file_errors(ledger: Ledger, body: BaseModel, by: Actor) -> list[Refu
     files = list(_files_in(body, ()))
     hashes = {file.sha256 for file in files} - ledger.pending_files
     missing = ledger.unkept([*hashes]) if hashes else set()
-    roles = [HeldRole(by.body, by.role)]
+    roles = [HeldRole(author.body, author.role)]
     missing |= {file for file in hashes - missing if not is_open_to(ledger, file, roles)}
     return [
         Refused(

@@ -71,9 +71,9 @@ def wrap_for_terminal(*texts: str) -> list[str]:
         margin = _MARGIN.findall(line)[0]
         hang = " " * (len(margin) + 2)  # deeper than a next line of ours, which it could imitate
         # A typed bullet or number must not begin a line, as ours do; `wrap` never breaks at NUL.
-        glued = _BEFORE_MARK.sub(lambda spaces: "\0" * len(spaces[0]), line[len(margin) :])
+        rest = _BEFORE_MARK.sub(lambda spaces: "\0" * len(spaces[0]), line[len(margin) :])
         parts = wrap(
-            margin + glued, width, subsequent_indent=hang, break_long_words=False,
+            margin + rest, width, subsequent_indent=hang, break_long_words=False,
             break_on_hyphens=False,
         )  # fmt: skip
         lines += (part.replace("\0", " ") for part in parts)

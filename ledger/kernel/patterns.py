@@ -118,17 +118,17 @@ def _run_with_limits[T](run: Callable[..., T], text: str | bytes, *arguments: ob
     for releases_gil, seconds in (False, allowance + _PAUSE), (True, CALL_SECONDS):
         if time_budget.spent > BUDGET_SECONDS:
             break
-        used, timeout = 0.0, seconds * _WALL_TIME_MARGIN
+        cpu_seconds, timeout = 0.0, seconds * _WALL_TIME_MARGIN
         # `regex` counts wall time. A try that a busy machine cut short is repeated, and is free.
-        while used < seconds:
+        while cpu_seconds < seconds:
             began = thread_time()
             try:
                 result = run(*arguments, concurrent=releases_gil, timeout=timeout)
             except TimeoutError:
-                used, timeout = thread_time() - began, timeout * 2
+                cpu_seconds, timeout = thread_time() - began, timeout * 2
                 continue
-            if (used := thread_time() - began) > allowance:
-                time_budget.spent += used
+            if (cpu_seconds := thread_time() - began) > allowance:
+                time_budget.spent += cpu_seconds
             return result
         time_budget.spent += seconds
     raise TooSlow(text)

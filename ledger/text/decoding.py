@@ -29,13 +29,15 @@ def decode(raw: bytes) -> tuple[str, str | None]:
     A file is UTF-8 unless its byte order mark says otherwise. Raises UnreadableFile if it is not
     text, or its code page is not certain.
     """
-    marked = next((name for name, mark in _BYTE_ORDER_MARKS.items() if raw.startswith(mark)), None)
-    encoding = marked or "UTF-8"
+    marked_encoding = next(
+        (name for name, mark in _BYTE_ORDER_MARKS.items() if raw.startswith(mark)), None
+    )
+    encoding = marked_encoding or "UTF-8"
     try:
         return _require_no_nul(raw.decode(encoding).removeprefix("\ufeff")), None
     except UnicodeDecodeError as error:
         refusal = _bad_byte_error(raw, encoding, error.start)
-    if not marked:
+    if not marked_encoding:
         with suppress(UnicodeDecodeError):
             # Count the words with diacritics that can be Vietnamese, and those that cannot.
             good, bad = count_accented_words(text := raw.decode("cp1258"))

@@ -9,8 +9,8 @@ from ledger.acts.act import ACTIONS
 from ledger.acts.rehearsal import rehearse
 from ledger.desk.drafts import reissues
 from ledger.desk.drafts.forms import Form
-from ledger.desk.drafts.merging import differences, merged
-from ledger.desk.drafts.rebasing import new_form, rebased
+from ledger.desk.drafts.merging import differences, merge_fields
+from ledger.desk.drafts.rebasing import new_form, rebase_form
 from ledger.kernel.refusals import Refused, Unknown
 from tests.acts import conftest as known
 from tests.acts.conftest import CRITERIA, DISTRICT, HEAD, PAPER, STANDING, A, lines, member
@@ -144,7 +144,7 @@ def test_a_change_does_not_pass_to_the_criterion_that_a_renumbering_gave_its_cod
         return [("criteria.1.code", "I.3"), ("criteria.1.name", name), ("criteria.1.max", most)]
 
     then, typed, now = row("Cũ", "20"), row("Khác", "20"), row("Cũ", "30")
-    assert merged(then, typed, now) == typed
+    assert merge_fields(then, typed, now) == typed
     assert [change.is_taken for change in differences(then, typed, now)] == [False]
 
 
@@ -288,7 +288,7 @@ def test_one_persons_document_is_not_joined_to_anothers():
     then = [("lines.0.criterion", "I.1")]
     typed = [*then, ("lines.0.evidence.0.printed", "Số 1")]
     now = [*then, ("lines.0.evidence.0.printed", "Số 2"), ("lines.0.evidence.0.file", "ab")]
-    assert merged(then, typed, now) == typed
+    assert merge_fields(then, typed, now) == typed
     assert [change.name for change in differences(then, typed, now)] == ["lines.0.evidence"]
 
 
@@ -305,7 +305,7 @@ def test_no_form_that_its_own_command_overtakes_keeps_an_outdated_prefilled_valu
         receipt = put(ledger, act, place, body, by=by, **options)
         if then and not reissues.has_field(act, "seen"):  # these ask about each moved figure
             form = Form("", by, act, place, then, 0, None, None, head)
-            typed, now = rebased(ledger, form).typed, new_form(ledger, by, act, place)
+            typed, now = rebase_form(ledger, form).typed, new_form(ledger, by, act, place)
             stale = differences(then, typed, now, adds=ACTIONS[act].offer.restates)
             overtaken.update([act] if stale else ())
             if left := [change for change in stale if not change.is_taken]:

@@ -29,7 +29,7 @@ from ledger.acts.scope import scope_of
 from ledger.desk.correcting.targets import entry_then_and_now
 from ledger.desk.correcting.wrong_entry import POSITION, WHOLE
 from ledger.desk.drafts.forms import OVERTAKEN_SINCE, Form, Typed, with_values
-from ledger.desk.drafts.merging import Difference, differences, merged
+from ledger.desk.drafts.merging import Difference, differences, merge_fields
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.effective_dates import without_days_derived
 from ledger.desk.forms.fields import SEEN
@@ -151,19 +151,19 @@ def rebase_correction(ledger: Ledger, form: Form) -> Form:
     not undo the other correction. Raises Refused if the entry was voided.
     """
     head, _ = ledger.journal.head()
-    position, then, now = _then_and_now(ledger, form, form.opened_position)
+    position, old_form, new_form = _then_and_now(ledger, form, form.opened_position)
     notes = {POSITION: str(position), OVERTAKEN_SINCE: str(form.settled_position)}
     return form._replace(
-        place=now.place if form.place == then.place else form.place,
-        typed=with_values(merged(then.typed, form.typed, now.typed), notes),
+        place=new_form.place if form.place == old_form.place else form.place,
+        typed=with_values(merge_fields(old_form.typed, form.typed, new_form.typed), notes),
         opened_position=head,
     )
 
 
 def correction_differences(ledger: Ledger, form: Form) -> list[Difference]:
     """Return what others have corrected in the entry of a rebased form. Raises Refused if void."""
-    _, then, now = _then_and_now(ledger, form, form.settled_position)
-    return differences(then.typed, form.typed, now.typed)
+    _, old_form, new_form = _then_and_now(ledger, form, form.settled_position)
+    return differences(old_form.typed, form.typed, new_form.typed)
 
 
 def _then_and_now(
@@ -175,5 +175,5 @@ def _then_and_now(
     position, seen_events, current_events = entry_then_and_now(
         ledger, int(values[POSITION]), seen_at, whole_act=values.get(WHOLE) == "1"
     )
-    then = refill_form(ledger, hat, action, seen_events or current_events)
-    return position, then, refill_form(ledger, hat, action, current_events)
+    old_form = refill_form(ledger, hat, action, seen_events or current_events)
+    return position, old_form, refill_form(ledger, hat, action, current_events)

@@ -141,7 +141,9 @@ def try_form(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Form
     day = None
     if attempt.body and not faults and not is_correction(inputs):
         day = explain_effective_date(ledger, form, attempt.body)
-    clashes = [named for named in named_differences(ledger, form) if not named.difference.is_taken]
+    clashes = [
+        change for change in named_differences(ledger, form) if not change.difference.is_taken
+    ]
     return FormTrial(inputs, attempt.body, attempt.rehearsal, faults, moved_figures, clashes, day)
 
 

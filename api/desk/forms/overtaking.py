@@ -42,11 +42,11 @@ def named_differences(ledger: Ledger, form: Form) -> list[NamedDifference]:
         return []
     names = names_now(ledger)
     action = ACTIONS[form.act]
-    worded = [name_difference(action.body, change, names) for change in changes]
+    rows = [name_difference(action.body, change, names) for change in changes]
     if action.offer.restates or is_correction(form.typed):
-        return worded
+        return rows
     # Other forms list what is still to do, so a row leaves them when somebody has done it.
-    return [row if row.difference.now else row._replace(now="như đã ghi") for row in worded]
+    return [row if row.difference.now else row._replace(now="như đã ghi") for row in rows]
 
 
 def name_difference(
@@ -57,24 +57,24 @@ def name_difference(
     labels: dict[str, str] = {}
     top_field = change.name.partition(".")[0]
     for version in (change.then, change.typed, change.now):
-        drawn = [*walk_fields(draw_fields(model, FormInput(version), only=[top_field]))]
-        labels |= {field.name: field.label for field in drawn}
-        values = [names.get(value, value) for value in _shown_values(drawn, version)]
+        page_fields = [*walk_fields(draw_fields(model, FormInput(version), only=[top_field]))]
+        labels |= {field.name: field.label for field in page_fields}
+        values = [names.get(value, value) for value in _shown_values(page_fields, version)]
         texts.append(", ".join(values) or "để trống")
     label = labels.get(change.name) or labels.get(top_field)
     subject = (names.get(code, code) for code in change.subject)
     return NamedDifference(change, ", ".join(filter(None, (*subject, label))), *texts)
 
 
-def _shown_values(drawn: Sequence[FormField], fields: Typed) -> Iterator[str]:
+def _shown_values(page_fields: Sequence[FormField], fields: Typed) -> Iterator[str]:
     """Yield the texts of the fields that a person sees, with choices by their names."""
-    visible = {field.name: field for field in drawn if field.kind != "hidden"}
+    visible = {field.name: field for field in page_fields if field.kind != "hidden"}
     for name, value in own_fields(fields):
         if name in visible:
             yield visible[name].choices.get(value, value)
 
 
-def _shown(form: Form) -> str:
+def _draft_as_json(form: Form) -> str:
     """Return what a page must send back of a draft, in case a colleague records that first."""
     if not (form.id and ACTIONS[form.act].offer.restates):
         return ""
@@ -82,7 +82,7 @@ def _shown(form: Form) -> str:
     return json.dumps(fields, ensure_ascii=False)
 
 
-ENVIRONMENT.globals["shown_values"] = _shown
+ENVIRONMENT.globals["shown_values"] = _draft_as_json
 ENVIRONMENT.globals["named_differences"] = lambda form: named_differences(
     RENDER_STATE.get().ledger, form
 )

@@ -708,11 +708,11 @@ def _settle(
     is_answered = {*answers.values(), *(answer for _, answer in clashes)} <= {"go", "leave"}
     if not is_answered or (clashes and buttons.get("_opened") != str(form.opened_position)):
         return redirect_to_form(hat, form)
-    yielded = [change for change, answer in clashes if answer == "leave"]
-    for change in yielded:
+    ledger_wins = [change for change, answer in clashes if answer == "leave"]
+    for change in ledger_wins:
         for field, _ in within(change.name, [(file.field, "") for file in files]):
             uploads.remove(ledger, form, field)
-    inputs = with_figures_accepted(with_ledger_values(form.typed, yielded), trial.moved_figures)
+    inputs = with_figures_accepted(with_ledger_values(form.typed, ledger_wins), trial.moved_figures)
     inputs = without_rows_of(inputs, abandoned_figures)
     shared.replace_fields(ledger, form, [f for f in inputs if f[0] not in REBASE_FIELDS], head)
     return redirect_to_form(hat, form)

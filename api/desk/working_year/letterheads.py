@@ -11,7 +11,7 @@ from api.desk.forms.submissions import SubmittedForm, read_as
 from api.desk.hats import CurrentHat, Hat
 from api.pages.current_page import Page
 from api.pages.rendering import render
-from ledger.desk.drafts.merging import differences, merged
+from ledger.desk.drafts.merging import differences, merge_fields
 from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import FormInput
 from ledger.desk.forms.request_body import record_as_fields
@@ -41,17 +41,17 @@ def save(
 ) -> Response:
     """Store a new version, and lead back to the paper that `paper` and `form` name."""
     version = parse_position(sent.controls.get("_version", ""))
-    then, now = (
-        record_as_fields(letterheads.letterhead(ledger, office, at).settings)
-        for at in (version, None)
+    old_fields, new_fields = (
+        record_as_fields(letterheads.letterhead(ledger, office, number).settings)
+        for number in (version, None)
     )
-    typed = merged(then, sent.typed, now)
-    form_data = FormInput(typed)
+    inputs = merge_fields(old_fields, sent.typed, new_fields)
+    form_data = FormInput(inputs)
     settings, faults = read_as(OfficeSettings, form_data)
-    for change in differences(then, typed, now):
+    for change in differences(old_fields, inputs, new_fields):
         if not change.is_taken:
-            theirs = name_difference(OfficeSettings, change, {}).now
-            faults[change.name] = [f"người khác vừa lưu «{theirs}»; muốn thay thì lưu lần nữa"]
+            other_text = name_difference(OfficeSettings, change, {}).now
+            faults[change.name] = [f"người khác vừa lưu «{other_text}»; muốn thay thì lưu lần nữa"]
     if settings is None or faults:
         form_data.faults = faults
         return _page(request, ledger, hat, office, form_data)

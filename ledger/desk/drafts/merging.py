@@ -43,12 +43,16 @@ class Difference(NamedTuple):
         return _content(self.typed) == _content(self.then)
 
 
-def differences(then: Typed, typed: Typed, now: Typed, *, adds: bool = True) -> list[Difference]:
-    """Return what differs between `then` and `now`.
+def differences(
+    old_fields: Typed, inputs: Typed, new_fields: Typed, *, adds: bool = True
+) -> list[Difference]:
+    """Return what differs between `old_fields` and `new_fields`.
 
-    Without `adds`, only the rows of `then` are compared, and the form gains none.
+    Without `adds`, only the old rows are compared, and the form gains none.
     """
-    (old_rows, _), (own_rows, prefixes), (new_rows, _) = map(_rows, (then, typed, now))
+    (old_rows, _), (own_rows, prefixes), (new_rows, _) = map(
+        _rows, (old_fields, inputs, new_fields)
+    )
     changes = []
     previous = ""  # the prefix of the row after which a new row belongs
     for key in new_rows | old_rows:
@@ -65,27 +69,29 @@ def differences(then: Typed, typed: Typed, now: Typed, *, adds: bool = True) -> 
         parts = [""] if is_whole else _parts(*old_rows[key], *new_rows[key])
         for part in parts:
             name = (prefix + part).removesuffix(".")
-            old, own, new = (
+            old_part, own_part, new_part = (
                 within(name, [(prefix + field, value) for field, value in row or ()])
                 for row in versions
             )
-            if _content(old) != _content(new):
-                changes.append(Difference(name, key[2:], old, own, new))
+            if _content(old_part) != _content(new_part):
+                changes.append(Difference(name, key[2:], old_part, own_part, new_part))
     return changes
 
 
-def with_ledger_values(typed: Typed, changes: Iterable[Difference]) -> Typed:
+def with_ledger_values(inputs: Typed, changes: Iterable[Difference]) -> Typed:
     """Return a form's fields with the ledger's present values for these differences."""
-    taken = [*changes]
-    replaced = {name for change in taken for name, _ in change.typed}
-    kept = [(name, value) for name, value in typed if name not in replaced]
-    return [*kept, *(field for change in taken for field in change.now)]
+    all_changes = [*changes]
+    old_names = {name for change in all_changes for name, _ in change.typed}
+    other_fields = [(name, value) for name, value in inputs if name not in old_names]
+    return [*other_fields, *(field for change in all_changes for field in change.now)]
 
 
-def merged(then: Typed, typed: Typed, now: Typed, *, adds: bool = True) -> Typed:
+def merge_fields(
+    old_fields: Typed, inputs: Typed, new_fields: Typed, *, adds: bool = True
+) -> Typed:
     """Return a form's fields with the ledger's changes to all that its author left alone."""
-    changes = differences(then, typed, now, adds=adds)
-    return with_ledger_values(typed, (change for change in changes if change.is_untouched))
+    changes = differences(old_fields, inputs, new_fields, adds=adds)
+    return with_ledger_values(inputs, (change for change in changes if change.is_untouched))
 
 
 def within(name: str, fields: Typed) -> Typed:
@@ -124,16 +130,16 @@ def own_fields(fields: Typed) -> Typed:
 
     A row that a person chose, and that has nothing else, keeps them.
     """
-    filled = [(name, value) for name, value in fields if value.strip() and not name.endswith("._")]
+    content = [(name, value) for name, value in fields if value.strip() and not name.endswith("._")]
     names = {
         name.removesuffix("_") + part
-        for name, v in fields
+        for name, value in fields
         if name.endswith("._")
-        for part in v.split()
+        for part in value.split()
     }
-    filled = [field for field in filled if field[0] not in names]
-    in_row = [f for f in filled if f[0].removeprefix(row_of(f[0])) not in _SUBJECT_FIELDS[0]]
-    return in_row or filled
+    content = [field for field in content if field[0] not in names]
+    in_row = [f for f in content if f[0].removeprefix(row_of(f[0])) not in _SUBJECT_FIELDS[0]]
+    return in_row or content
 
 
 def _content(fields: Typed) -> list[tuple[str, str]]:

@@ -15,7 +15,7 @@ from ledger.desk.correcting.wrong_entry import is_correction
 from ledger.desk.drafts import reissues
 from ledger.desk.drafts.concurrent_changes import is_overtaken_by_its_kind
 from ledger.desk.drafts.forms import OVERTAKEN_SINCE, SHOWN, Form, Typed, with_values
-from ledger.desk.drafts.merging import Difference, differences, merged
+from ledger.desk.drafts.merging import Difference, differences, merge_fields
 from ledger.desk.forms.choices import Choices
 from ledger.desk.forms.fields import SEEN
 from ledger.desk.forms.prefill import prefill_fields
@@ -36,13 +36,15 @@ def new_form(ledger: Ledger, actor: Actor, act: str, place: Mapping[str, str]) -
     return prefill_fields(ACTIONS[act], Choices(ledger, actor, ACTIONS[act], place), place)
 
 
-def rebased(ledger: Ledger, form: Form) -> Form:
+def rebase_form(ledger: Ledger, form: Form) -> Form:
     """Return a form with today's criterion codes and the others' changes; itself without any."""
     head, _ = ledger.journal.head()
     fields = reissues.follow_criteria(ledger, form)
     if versions := _then_and_now(ledger, form, form.opened_position):
-        then, now = versions
-        fields = merged(then, fields or form.typed, now, adds=ACTIONS[form.act].offer.restates)
+        old_fields, new_fields = versions
+        fields = merge_fields(
+            old_fields, fields or form.typed, new_fields, adds=ACTIONS[form.act].offer.restates
+        )
         fields = with_values(fields, {OVERTAKEN_SINCE: str(form.settled_position)})
         return form._replace(typed=fields, opened_position=head)
     if fields is None:
@@ -55,8 +57,8 @@ def ledger_differences(ledger: Ledger, form: Form) -> list[Difference]:
     """Return what the ledger has changed in a rebased form since its author last settled it."""
     if form.settled_position == form.opened_position:
         return []
-    then, now = _then_and_now(ledger, form, form.settled_position) or ((), ())
-    return differences(then, form.typed, now, adds=ACTIONS[form.act].offer.restates)
+    old_fields, new_fields = _then_and_now(ledger, form, form.settled_position) or ((), ())
+    return differences(old_fields, form.typed, new_fields, adds=ACTIONS[form.act].offer.restates)
 
 
 def _then_and_now(ledger: Ledger, form: Form, position: int) -> tuple[Typed, Typed] | None:
@@ -72,14 +74,20 @@ def _then_and_now(ledger: Ledger, form: Form, position: int) -> tuple[Typed, Typ
     past.cursor = (LAST_POSITION, 0)
     place = {**{name: value for name, value in form.typed if name == "on_behalf_of"}, **form.place}
     try:
-        then, now = (new_form(at, form.by, form.act, place) for at in (past.ledger, ledger))
+        old_fields, new_fields = (
+            new_form(source, form.by, form.act, place) for source in (past.ledger, ledger)
+        )
     except Refused, Unknown:  # the form's subject is gone, which its page says
         return None
     if position == form.settled_position:
         with suppress(KeyError, ValidationError):
-            then = _FIELDS.validate_json(dict(form.typed)[SHOWN])
-    form_then = form._replace(id="", typed=then, opened_position=position)
-    then = reissues.follow_criteria(ledger, form_then) or then
-    then = [field for field in then if field[0] != reissues.REMARK]
+            old_fields = _FIELDS.validate_json(dict(form.typed)[SHOWN])
+    form_then = form._replace(id="", typed=old_fields, opened_position=position)
+    old_fields = reissues.follow_criteria(ledger, form_then) or old_fields
+    old_fields = [field for field in old_fields if field[0] != reissues.REMARK]
     adds = ACTIONS[form.act].offer.restates
-    return (then, now) if differences(then, then, now, adds=adds) else None
+    return (
+        (old_fields, new_fields)
+        if differences(old_fields, old_fields, new_fields, adds=adds)
+        else None
+    )

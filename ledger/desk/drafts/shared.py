@@ -35,7 +35,7 @@ from ledger.desk.drafts.forms import (
     new_id,
 )
 from ledger.desk.drafts.ownership import owners
-from ledger.desk.drafts.rebasing import rebased
+from ledger.desk.drafts.rebasing import rebase_form
 from ledger.desk.drafts.reissues import REMARK
 from ledger.desk.forms.open_matters import is_draft_obsolete
 from ledger.kernel.actors import Actor
@@ -181,7 +181,7 @@ def pending_form(ledger: Ledger, owner: str, act: str, place: Mapping[str, str])
 
 def _up_to_date(ledger: Ledger, form: Form) -> Form:
     """Rebase a stored form onto what was recorded since it was opened, and return it."""
-    new_form = rebased(ledger, form)
+    new_form = rebase_form(ledger, form)
     if new_form is form:
         return form
     return replace_fields(ledger, form, new_form.typed, new_form.opened_position)
@@ -216,7 +216,7 @@ def _rebased_page(
         "", author, act, place, fields, version=0, changed=datetime.min,  # noqa: DTZ901
         recorded=None, opened_position=opened_at,
     )  # fmt: skip
-    return rebased(ledger, form) if opened_at else form
+    return rebase_form(ledger, form) if opened_at else form
 
 
 def save_personal_form(
@@ -279,7 +279,7 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
         moves = renumbering(
             page_form.typed, form.typed
         )  # from the page's row numbers to the draft's
-        sent, typed = (
+        page_fields, typed = (
             [(renumber_field(name, moves), value) for name, value in fields]
             for fields in (typed, page_form.typed)
         )
@@ -290,7 +290,8 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
         if OVERTAKEN_SINCE in dict(typed):
             # What the rebase took from the ledger is no edit, and must not replace a colleague's.
             own_fields = {field for (field,) in connection.execute(_OF_PAGE, (form.id, page.id))}
-            before, after, subjects = _by_field(sent), _by_field(typed), row_subjects(form.typed)
+            before, after = _by_field(page_fields), _by_field(typed)
+            subjects = row_subjects(form.typed)
             for field in changes.keys() - own_fields - REBASE_FIELDS - {REMARK}:
                 is_same_row = page.form == form.id or subjects.get(row_of(field), not row_of(field))
                 if is_same_row and before.get(field) != after.get(field):

@@ -59,12 +59,14 @@ def with_parsed_details(fields: Typed) -> Typed:
 
 def without_parsed_details(fields: Typed) -> Typed:
     """Return prefilled fields without the details that their line gives, so that they follow it."""
-    parsed = dict(with_parsed_details([field for field in fields if field[0].endswith(".printed")]))
+    details = dict(
+        with_parsed_details([field for field in fields if field[0].endswith(".printed")])
+    )
 
     def is_parsed(name: str, value: str) -> bool:
         if name.endswith(".date"):
-            return typed_day(parsed.get(name, "")) == typed_day(value)
-        return parsed.get(name) == value and not name.endswith(".printed")
+            return typed_day(details.get(name, "")) == typed_day(value)
+        return details.get(name) == value and not name.endswith(".printed")
 
     return [field for field in fields if not is_parsed(*field)]
 

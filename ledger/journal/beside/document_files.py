@@ -47,9 +47,11 @@ def file_insertion(body: bytes, media_type: str) -> Write:
     return _STORE, (sha256(body).hexdigest(), media_type, body)
 
 
-def upload_request(address: str, media_type: str, by: Actor) -> bytes:
+def upload_request(address: str, media_type: str, author: Actor) -> bytes:
     """Return the content of the command that uploads a file."""
-    return canonical({"file": address, "media_type": media_type, "by": by.model_dump(mode="json")})
+    return canonical(
+        {"file": address, "media_type": media_type, "by": author.model_dump(mode="json")}
+    )
 
 
 def store_file(

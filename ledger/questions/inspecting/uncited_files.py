@@ -27,14 +27,14 @@ _UPLOADS = "select person, fingerprint from ledger.commands where file = %s"
 
 def is_open_to(ledger: Ledger, file: str, roles: Collection[HeldRole]) -> bool:
     """Return whether somebody with these roles may have the stored file with this SHA-256."""
-    if any(held.role in {Role.STANDING_BODY, Role.INSPECTOR} for held in roles):
+    if any(grant.role in {Role.STANDING_BODY, Role.INSPECTOR} for grant in roles):
         return True
     if ledger.row(_IS_CITED, (file,)):
         return True
     citing = ledger.rows(_CITING, (file,))  # each was voided, and may have been restored
     histories = ledger.journal.histories(sorted({stream for _, stream, *_ in citing}))
     valid = {event.position for history in histories.values() for event in standing(history)}
-    bodies = {held.body for held in roles}
+    bodies = {grant.body for grant in roles}
     if any(position in valid or body in bodies for position, _, body, _ in citing):
         return True
     if ledger.row(_PUBLISHED, (file, None if citing else file)):

@@ -91,7 +91,7 @@ def _erased_positions(ledger: Ledger) -> list[int]:
 def expect_readable(ledger: Ledger, file: str, person: str) -> None:
     """Raise NotAllowed if an erasure withholds the file from a person, or no event publishes it."""
     roles = usable_roles(ledger, person, ledger.today())
-    if file in withheld_files(ledger) and not any(held.role is Role.INSPECTOR for held in roles):
+    if file in withheld_files(ledger) and not any(grant.role is Role.INSPECTOR for grant in roles):
         raise NotAllowed(
             both(
                 "tệp này kèm một sự kiện đã bị xóa theo luật, nên chỉ thanh tra mở được",
