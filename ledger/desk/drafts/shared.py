@@ -276,9 +276,7 @@ def save(  # noqa: PLR0913 — each is a part of what was sent
     with ledger.glancing() as connection, connection.transaction():
         connection.execute(DELETE_EXPIRED_FORMS)
         form = _lock_or_begin(connection, by, owner, act, place, opened, begun_with)
-        moves = renumbering(
-            page_form.typed, form.typed
-        )  # from the page's row numbers to the draft's
+        moves = renumbering(page_form.typed, form.typed)  # the page's row numbers to the draft's
         page_fields, typed = (
             [(renumber_field(name, moves), value) for name, value in fields]
             for fields in (typed, page_form.typed)
