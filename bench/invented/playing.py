@@ -124,7 +124,9 @@ def play(
             for code, points in story.claimed.items()
         ]
         by = _acting(story.unit)
-        enter(ledger, f"{season}-12-02", by, "scorecard.submit", season, story.unit, lines=lines)
+        # As on the web form, the unit sends its files along, also those that it took from another.
+        sending = ledger.expecting(paper.file for paper in story.evidence.values() if paper.file)
+        enter(sending, f"{season}-12-02", by, "scorecard.submit", season, story.unit, lines=lines)
     for cluster in dict.fromkeys(story.cluster for story in stories):
         _review(
             ledger, [story for story in stories if story.cluster == cluster], enter, agreed=agreed

@@ -9,13 +9,12 @@ from typing import NamedTuple
 
 from pydantic import BaseModel
 
-from ledger.aggregates.role_binding import HeldRole
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
 from ledger.kernel.refusals import Path, Refused
 from ledger.kernel.values import STORED_FILE, DocumentRef
 from ledger.ledger import Ledger
-from ledger.questions.inspecting.uncited_files import is_open_to
+from ledger.questions.inspecting.uncited_files import files_closed_to
 
 
 class NamedFile(NamedTuple):
@@ -39,8 +38,7 @@ def missing_file_errors(ledger: Ledger, body: BaseModel, author: Actor) -> list[
     files = list(_files_in(body, ()))
     hashes = {file.sha256 for file in files} - ledger.pending_files
     missing = ledger.unkept([*hashes]) if hashes else set()
-    roles = [HeldRole(author.body, author.role)]
-    missing |= {file for file in hashes - missing if not is_open_to(ledger, file, roles)}
+    missing |= files_closed_to(ledger, hashes - missing, author)
     return [
         Refused(
             both(

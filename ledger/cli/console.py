@@ -144,7 +144,7 @@ def tr(template: str, /, **values: object) -> str:
 
 
 def say(text: str, *, err: bool = False, nl: bool = True) -> None:
-    """Print one line, or a `Layout` of several, as `printable`; `err`: to standard error."""
+    """Print one line, or `OwnLines`, as `printable`; `err`: to standard error."""
     typer.echo(printable(text), err=err, nl=nl)
 
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ledger.kernel.bilingual import (
     Bilingual,
-    Layout,
+    OwnLines,
     as_layout,
     both,
     join_messages,
@@ -90,7 +90,7 @@ class FileFault(NamedTuple):
         criteria.csv, dòng 7, cột max: «bảy» không phải là số; chấp nhận: số như 12,5
         """
         text = f"{self.place}: {self.message}"
-        return as_layout(text) if isinstance(self.says, Layout) else text
+        return as_layout(text) if isinstance(self.says, OwnLines) else text
 
     @property
     def english_place(self) -> str:

@@ -86,7 +86,7 @@ def test_an_act_on_a_changed_paper_is_recorded_and_is_a_finding_from_then_on(off
 def test_a_hearing_tells_of_a_changed_paper_beside_it(office):
     cite(office, sign())
     files = sign(), painted_over(sign(), paper("Khác."))
-    documents = [{"printed": LINE, "file": keep(office, file)} for file in files]
+    documents = [{"printed": LINE, "file": keep(office, file, UNIT)} for file in files]
     raised = {**RAISED, "reason": "chưa đúng", "documents": documents}
     office.done(office.post("/v1/seasons/2024/clusters/C1/disputes", raised, UNIT))
     page = office.get("/seasons/2024/disputes/YK1/hearing").text

@@ -12,6 +12,10 @@ from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.dispute import Dispute
 from ledger.cli.program import program
 from ledger.cli.screen import wrap_for_terminal
+from ledger.english.faults import in_english
+from ledger.kernel.bilingual import both, join_messages
+from ledger.kernel.refusals import Fault
+from ledger.kernel.terminal import printable
 from ledger.kernel.values import Text
 from tests.acts import conftest as known
 from tests.acts.conftest import UNITS, Office, with_office
@@ -93,3 +97,8 @@ def test_wrapping_brings_no_typed_bullet_to_the_start_of_a_line(monkeypatch):
 def test_a_page_of_help_keeps_its_lines(stand, thidua, words):
     status, printed, _ = thidua(Office(stand), *words, "--help")
     assert (status, "¶" in printed, printed.count("\n") > 5) == (0, False, True)
+
+
+def test_each_fault_of_a_list_keeps_its_line_in_english():
+    says = join_messages("\n", [both("một", "One."), both("hai", "Two\nlines.")])
+    assert printable(in_english(Fault(says))) == "One.\nTwo ¶ lines."

@@ -296,6 +296,7 @@ def test_only_the_checker_and_the_verifier_decode_stored_events():
     assert {file for file in found if not file.startswith("ledger/audit/verification/")} == {
         "ledger/journal/checking/checked_reads.py",
         "ledger/journal/application.py",  # what the recorder has checked
+        "ledger/journal/library_topics.py",  # the same, for a follower of the library
         "ledger/journal/log_history.py",  # these two find the keys and the log to check against
         "ledger/log/key_rotation.py",
     }

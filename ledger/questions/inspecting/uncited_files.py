@@ -23,11 +23,22 @@ _CITING = (
 _IS_CITED = f"select true from ({_CITING} offset 0) citing where not was_voided limit 1"  # noqa: S608
 _PUBLISHED = "select true from desk.papers where sha256 = %s or signed = %s limit 1"
 _UPLOADS = "select person, fingerprint from ledger.commands where file = %s"
+_OWN_UPLOADS = "select file from ledger.commands where person = %s and file = any(%s)"
+_OVERSEERS = frozenset({Role.STANDING_BODY, Role.INSPECTOR})
+
+
+def files_closed_to(ledger: Ledger, files: set[str], author: Actor) -> set[str]:
+    """Return the stored files among these that an author may not cite."""
+    if not files or author.role in _OVERSEERS:
+        return set()
+    own_files = ledger.column(_OWN_UPLOADS, (author.person, [*files]))  # the usual case, by index
+    roles = [HeldRole(author.body, author.role)]
+    return {file for file in files.difference(own_files) if not is_open_to(ledger, file, roles)}
 
 
 def is_open_to(ledger: Ledger, file: str, roles: Collection[HeldRole]) -> bool:
     """Return whether somebody with these roles may have the stored file with this SHA-256."""
-    if any(grant.role in {Role.STANDING_BODY, Role.INSPECTOR} for grant in roles):
+    if any(grant.role in _OVERSEERS for grant in roles):
         return True
     if ledger.row(_IS_CITED, (file,)):
         return True
