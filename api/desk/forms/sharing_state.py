@@ -13,7 +13,7 @@ def sharing_state(ledger: Ledger, form: Form) -> dict[str, Any]:
     """Return template variables: conflicting edits, a new page id, and the last save shown."""
     offer = ACTIONS[form.act].offer
     return {
-        "twice": shared.edit_conflicts(ledger, form) if form.id else [],
+        "twice": shared.edit_conflicts(ledger, form) if form.id and form.owner else [],
         "page_id": token_hex(8) if offer.shared or offer.restates else "",
-        "seen": shared.last_save_number(ledger, form) if form.id else 0,
+        "seen": shared.last_save_number(ledger, form) if form.id and form.owner else 0,
     }
