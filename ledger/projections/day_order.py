@@ -1,0 +1,63 @@
+"""The order in which events happened: by day, and within a day as they were recorded (ADR 66).
+
+Every «before», «after» and «since» in an answer uses this order. An event for which nobody gave a
+day has only its day of typing, which proves nothing. It stays where it was recorded.
+
+Streams are still folded in stored order. To get a state at some point of this order, pick the
+events before that point, and fold them as they are stored.
+"""
+
+from collections.abc import Iterable
+from datetime import date
+from operator import attrgetter
+
+from ledger.kernel.events import AnyRecorded
+from ledger.projections.inversions import day_on_paper
+
+DayKey = tuple[date, int, int]
+
+
+def given_day(event: AnyRecorded) -> date | None:
+    """Return the day that an event's author or its document gave; None if neither did."""
+    return event.on if event.dated else day_on_paper(event)
+
+
+def is_before(event: AnyRecorded, other: AnyRecorded) -> bool:
+    """Return whether `event` happened before `other`."""
+    day, other_day = given_day(event), given_day(other)
+    return day < other_day if day and other_day and day != other_day else event.order < other.order
+
+
+def day_keys(events: Iterable[AnyRecorded]) -> dict[int, DayKey]:
+    """Return, by position, keys that sort these events as they happened.
+
+    An event without a given day follows all that was recorded before it, unless that would put it
+    behind a later event of its own stream, which may build on it.
+    """
+    as_recorded = sorted(events, key=attrgetter("order"))
+    days, latest = {}, date.min
+    for event in as_recorded:
+        days[event.position] = day = given_day(event) or latest
+        latest = max(latest, day)
+    next_days: dict[str, date] = {}
+    for event in reversed(as_recorded):
+        if not given_day(event):
+            days[event.position] = min(days[event.position], next_days.get(event.stream, date.max))
+        next_days[event.stream] = min(days[event.position], next_days.get(event.stream, date.max))
+    previous_days: dict[str, date] = {}
+    for event in as_recorded:  # It never precedes what it may itself build on.
+        if not given_day(event):
+            days[event.position] = max(
+                days[event.position], previous_days.get(event.stream, date.min)
+            )
+        previous_days[event.stream] = max(
+            days[event.position], previous_days.get(event.stream, date.min)
+        )
+    return {event.position: (days[event.position], *event.order) for event in as_recorded}
+
+
+def in_day_order(events: Iterable[AnyRecorded]) -> list[AnyRecorded]:
+    """Return events in the order in which they happened."""
+    by_position = {event.position: event for event in events}
+    keys = day_keys(by_position.values())
+    return [by_position[position] for position in sorted(keys, key=keys.__getitem__)]
