@@ -26,8 +26,9 @@ from ledger.acts.context import ActContext
 from ledger.acts.custom_regulations import needs_first_points, why_command_unavailable
 from ledger.acts.days import (
     day_fields,
+    stop_behind_later,
     with_inversion_check,
-    with_later_points_check,
+    with_later_steps_check,
     with_order_check,
 )
 from ledger.acts.dry_runs import run_decisions
@@ -36,12 +37,14 @@ from ledger.acts.policy import TABLE, PolicyRow, ProxyEntryRule, Right, Scope
 from ledger.acts.proxy_entry import rights_open_to_proxy
 from ledger.acts.required_fields import NeededWhen, Reason, list_required_fields
 from ledger.acts.scope import resolve, scope_of
+from ledger.aggregates.criteria import CriteriaSet
+from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.scorecard import Scorecard
 from ledger.journal.journal import Act, Decided, Mandate, Receipt
 from ledger.journal.statements import Write
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
-from ledger.kernel.events import AnyRecorded, State, viet_stream
+from ledger.kernel.events import State, viet_stream
 from ledger.kernel.fields import Called, CodeOf
 from ledger.kernel.refusals import (
     Conflict,
@@ -108,12 +111,10 @@ class Desk(ActContext):
     """
     replays: bool = False
     """Whether the command replaces or replays a stored one, so old conflicts must not block it."""
-    checks_later_points: bool = False
-    """Whether to raise `BehindLaterStep` if a decision depends on points set at a later date."""
+    stops_behind_later: bool = False
+    """Whether to raise `BehindLaterStep` if a scorecard that counts has later-dated events."""
     inserts: bool = False
     """Whether the command sees scorecards as of its effective date, without later events."""
-    events_if_appended: Sequence[AnyRecorded] = ()
-    """With `inserts`, the events that the command would record on today's scorecards, if any."""
     _scorecard_versions: dict[str, int] = field(default_factory=dict, init=False)
     """The version of each scorecard read so far. Empty in a copy, as for a sub-command or retry."""
 
@@ -185,6 +186,8 @@ class Desk(ActContext):
         )
         # For a stream in both, `relies_on` wins, because it was read first.
         expected_versions = self._expected_versions({**read_versions, **(relies_on or {})})
+        if self.stops_behind_later and not gathered:
+            self._check_cards_read(checked_acts, expected_versions)
         try:
             return self.ledger.journal.record(
                 [*checked_acts, *derived_acts],
@@ -231,9 +234,17 @@ class Desk(ActContext):
         if not self.replays:
             mandate = act.apply_overrides(self.mandate)
             decision = with_inversion_check(decision, mandate, voided_positions)
-        if self.checks_later_points and act.kind is Scorecard:
-            decision = with_later_points_check(decision, self.mandate.on)
+        if self.stops_behind_later and act.kind is Scorecard:
+            decision = with_later_steps_check(decision, self.mandate.on)
         return replace(act, decision=decision)
+
+    def _check_cards_read(self, acts: Sequence[Act[Any]], streams_read: Collection[str]) -> None:
+        """Raise `BehindLaterStep` if points or a dispute rest on cards with later-dated events."""
+        cards = {*filter(Scorecard.owns, streams_read)} - {act.stream for act in acts}
+        if cards and any(act.kind in {Scorecard, CriteriaSet, Dispute} for act in acts):
+            self._dry_run(acts)
+            for history in self.ledger.journal.histories(sorted(cards)).values():
+                stop_behind_later(history, self.mandate.on)
 
 
 class _StreamHandle[S: State](NamedTuple):
@@ -518,7 +529,7 @@ _CORRECTION_FIELDS: Mapping[str, Any] = {
 }
 _LATE = Called(
     "Ghi vào đúng ngày",
-    "Khi phiếu đã có việc của ngày muộn hơn: ghi vào trước các việc đó, hay ghi sau cùng.",
+    "Không: từ chối nếu phiếu đã có việc của ngày muộn hơn. Bỏ trống thì ghi vào trước việc đó.",
 )
 _KEEP_AGREED = Called(
     "Giữ điểm đã thống nhất",

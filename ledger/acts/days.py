@@ -9,7 +9,7 @@ type's `happened` names. There are four checks:
 - Order. An event must not be dated before the event types that it `follows`, nor before the events
   that it cites by position in its `goes_back` fields.
 - No "inversion": an event must not replace a value that a later-dated event has set (ADR 66).
-- A change to a scorecard that builds on later-dated points may belong earlier in its history.
+- A command that meets a scorecard's later-dated events belongs before them (`late_papers`).
 
 The last three wrap a "decision", a function from a stream's state to new events. A stored event's
 payload is its `facts`. A payload's `goes_by_total` is set if it confirms a scorecard's total.
@@ -24,17 +24,13 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 from pydantic import BaseModel
 
 from ledger.acts.dry_runs import events_of
-from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed, Scorecard
-from ledger.aggregates.scorecard.movements import depends_on_points_of
 from ledger.journal.journal import Decided, Mandate
-from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both, extend_message
-from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, State, standing
-from ledger.kernel.refusals import LedgerError, Path, Refused
+from ledger.kernel.bilingual import both
+from ledger.kernel.events import AnyRecorded, EnteredInError, Event, State, standing
+from ledger.kernel.refusals import Path, Refused
 from ledger.kernel.values import LAST_POSITION, DayMark, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import Inversion, inversions, stated_day
-from ledger.projections.projection import kind_of
 from ledger.questions.awarding.ground_conflicts import quote_with_position
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
@@ -135,58 +131,32 @@ def with_order_check[S: State](
     return decide
 
 
-class BehindLaterStep(Exception):  # noqa: N818 — it is no error: the act may belong further up
-    """Signals that a command builds on later-dated points, so it may belong earlier in history."""
+class BehindLaterStep(Exception):  # noqa: N818 — it is no error: the act belongs further up
+    """Signals that a command met a scorecard's later-dated events."""
 
 
 def is_later(step: AnyRecorded, day: date) -> bool:
-    """Return whether a stored event's author dated it after `day`; derived events never count."""
-    return step.facts.nature != "DERIVED" and _is_dated_after(step, day)
+    """Return whether a stored event, or the command that caused it, was dated after `day`."""
+    return (stated_day(step) or day) > day
 
 
-def _is_dated_after(recorded: AnyRecorded, day: date) -> bool:
-    authors_day = stated_day(recorded)
-    return authors_day is not None and authors_day > day
+def stop_behind_later(history: Sequence[AnyRecorded], day: date) -> None:
+    """Raise `BehindLaterStep` if a valid event of a stream is dated after `day`."""
+    if any(event.on > day for event in history) and any(
+        is_later(event, day) for event in standing(history)
+    ):
+        raise BehindLaterStep
 
 
-def later_reprimands(event: Event, past: Sequence[AnyRecorded], day: date) -> list[AnyRecorded]:
-    """Return the reprimand events after `day` that changed the same points as the new `event`.
-
-    A reprimand deducts points, and its reversal restores them. They count here even if their date
-    was filled in automatically. The list is empty if `event` is neither. It is also empty if some
-    other later event set the criterion, since its points may or may not include this reprimand.
-    """
-    reprimand_types = ReprimandApplied, ReprimandReversed
-    if not isinstance(event, reprimand_types):
-        return []
-    later_changes = [
-        stored_event
-        for stored_event in past
-        if stored_event.on > day and depends_on_points_of(event, stored_event.facts)
-    ]
-    are_all_reprimands = all(
-        isinstance(stored_event.facts, reprimand_types) for stored_event in later_changes
-    )
-    return later_changes if are_all_reprimands else []
-
-
-def with_later_points_check[S: State](
+def with_later_steps_check[S: State](
     decision: Callable[[S], Decided | Sequence[Decided]], on: date
 ) -> Callable[[S], Decided | Sequence[Decided]]:
-    """Wrap a scorecard decision to raise `BehindLaterStep` if it builds on later-dated points."""
+    """Wrap a scorecard's decision to raise `BehindLaterStep` if the card has later-dated events."""
 
     def decide(card: S) -> Decided | Sequence[Decided]:
         events = decision(card)
-        later_events = [
-            stored_event
-            for stored_event in card.past
-            if stored_event.on > on and is_later(stored_event, on)
-        ]
-        for event in events_of(events):
-            if any(depends_on_points_of(event, later.facts) for later in later_events):
-                raise BehindLaterStep
-            if later_reprimands(event, card.past, on):
-                raise BehindLaterStep
+        if events:
+            stop_behind_later(card.past, on)
         return events
 
     return decide
@@ -202,13 +172,7 @@ def with_inversion_check[S: State](
     """
 
     def decide(state: S) -> Decided | Sequence[Decided]:
-        try:
-            events = decision(state)
-        except Refused as refused:
-            # Scorecards need no advice: a late document can be inserted into their history.
-            if mandate.dated and not Scorecard.owns(state.stream):
-                _add_reordering_advice(refused, _blocking_later_events(decision, state, mandate.on))
-            raise
+        events = decision(state)
         for event in events_of(events):
             if type(event) is EnteredInError:
                 void.add(event.position)
@@ -226,19 +190,6 @@ def _needs_inversion_check(event: Event, mandate: Mandate) -> bool:
     """
     sets_other_value = any(not setting.changes_scorecard for setting in event.sets)
     return sets_other_value and bool(mandate.dated or event.happened)
-
-
-def _add_reordering_advice(refused: Refused, blocking_events: Sequence[AnyRecorded]) -> None:
-    """If later-dated events caused a refusal, append to its last error how to get past them."""
-    if not blocking_events:
-        return
-    *other_errors, last_error = refused.errors
-    advice = both(
-        f". {_reordering_advice(blocking_events)}",
-        f"Event {blocking_events[-1].position}, of a later day, is in the way.",
-    )
-    message = extend_message(last_error.says, after=advice)
-    refused.tell([*other_errors, last_error._replace(says=message)])  # replaces its errors
 
 
 def _require_no_inversion(event: Event, state: State, mandate: Mandate, void: set[int]) -> None:
@@ -270,7 +221,7 @@ def inversion_error(inversion: Inversion) -> Refused:
     return Refused(
         both(
             f"việc ngày {viet_day(day)} không thay được việc đã ghi của ngày {viet_day(its_day)}: "
-            f"{quote_with_position(later[-1])}. {_reordering_advice(later)}",
+            f"{quote_with_position(later[-1])}",
             f"An act of {day} cannot replace event {later[-1].position}, of the later day "
             f"{its_day}.",
         ),
@@ -278,45 +229,6 @@ def inversion_error(inversion: Inversion) -> Refused:
         field="on" if day == older.on else older.facts.happened,
         code="wrong-day",
         minimum=its_day,
-    )
-
-
-def _blocking_later_events[S: State](
-    decision: Callable[[S], object], state: S, day: date
-) -> list[AnyRecorded]:
-    """Return the events dated after `day` if the decision succeeds without them, else []."""
-    later_events = [
-        stored_event for stored_event in state.past if _is_dated_after(stored_event, day)
-    ]
-    # Streams outside a season are registers, whose entries have their own periods of validity.
-    if not later_events or "season" not in state.stream_key:
-        return []
-    later_positions = [stored_event.position for stored_event in later_events]
-    try:
-        decision(state.folded(state.stream, state.past, without=later_positions))
-    except LedgerError:
-        return []
-    return later_events
-
-
-def _reordering_advice(later_events: Sequence[AnyRecorded]) -> str:
-    """Return Vietnamese advice on who can void the later events, to enter all in date order."""
-    first_event = later_events[0]
-    if STREAMS[kind_of(first_event.stream)].final:  # this stream's events cannot be voided
-        return "Muốn đổi thì ghi việc này với ngày hôm nay"  # "To change it, use today's date"
-    author, secretariat = first_event.by, Role.STANDING_BODY
-    wrote_them_all = all(
-        later.by.body == author.body and later.facts.nature != "DERIVED" for later in later_events
-    )
-    is_total_confirmed = any(later.facts.goes_by_total for later in later_events)
-    author_may_void = wrote_them_all and not is_total_confirmed
-    or_author = f" hoặc {author.body}" if author_may_void and author.role is not secretariat else ""
-    positions = ", ".join(str(later.position) for later in later_events)
-    # It says: if the dates are right, the secretariat or author voids these, and all are reentered.
-    return (
-        f"Nếu các ngày đều đúng và cần ghi đủ, {secretariat.viet}{or_author} "
-        "bỏ việc có ngày muộn hơn (sự "
-        f"kiện số {positions}) ở «Sửa sai», rồi ghi lại theo thứ tự ngày"
     )
 
 

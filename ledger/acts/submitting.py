@@ -30,11 +30,7 @@ from ledger.acts.act import (
     resolve_scope,
 )
 from ledger.acts.correcting.in_place import correct
-from ledger.acts.correcting.late_papers import (
-    append_or_insert,
-    current_positions,
-    decide_late_reprimand,
-)
+from ledger.acts.correcting.late_papers import current_positions, may_be_late, record_at_its_day
 from ledger.acts.correcting.replaying import renumber
 from ledger.acts.custom_regulations import adapted_rights
 from ledger.acts.damaged_texts import damaged_texts
@@ -228,8 +224,7 @@ def _route(request: _Request, desk: Desk) -> Receipt:
     """
     action = request.action
     fields = vars(request.body)
-    # A series of commands runs without read models, and enters its documents in date order.
-    has_day = "late" in fields and desk.mandate.dated and desk.ledger.journal.has_read_models
+    has_day = desk.mandate.dated and may_be_late(action) and desk.ledger.journal.has_read_models
     if not (has_day or fields.get("corrects")):
         return _decide(request, desk)
 
@@ -245,10 +240,8 @@ def _route(request: _Request, desk: Desk) -> Receipt:
     )
     if corrects := fields.get("corrects"):
         return correct(replace(desk, versions=check_version()), action, corrects, decide)
-    choices = {name: fields[name] for name in ("late", "keep_agreed")}
-    has_end_figure = action.name == "scorecard.apply-reprimand" and fields["points"] is not None
-    insert = partial(decide_late_reprimand, desk, decide) if has_end_figure else decide
-    return append_or_insert(desk, partial(_decide, request), insert, check_version, **choices)
+    choices = {name: fields.get(name) for name in ("late", "keep_agreed")}
+    return record_at_its_day(desk, partial(_decide, request), decide, check_version, **choices)
 
 
 def _validate_body(body: BaseModel, desk: Desk) -> tuple[Faults, Desk]:

@@ -53,7 +53,7 @@ from api.pages.current_page import Page
 from api.pages.filters import called, sentence_about
 from api.pages.rendering import render
 from ledger.acts.correcting.in_place import adjustments_with_new_start, correction_warnings
-from ledger.acts.correcting.late_papers import effect_on_agreement
+from ledger.acts.correcting.insertion import effect_on_agreement
 from ledger.acts.days import later_dated_predecessors
 from ledger.acts.overrulings import acts_recording_rulings
 from ledger.acts.rehearsal import PlanBasis, record_as_seen
@@ -121,7 +121,7 @@ Id = Annotated[str, Path(pattern="^[0-9a-f]{16}$")]
 _FOUNDING = frozenset({"cluster.establish", "unit.register", "unit.reorganise"})
 """The acts that make units or clusters."""
 _BATCHES = ReprimandBatch.stream_prefix()
-_OPTION_FIELDS = {"_keep_size": KEEP_SIZE, "_late": "late", "_keep_agreed": "keep_agreed"}
+_OPTION_FIELDS = {"_keep_size": KEEP_SIZE, "_keep_agreed": "keep_agreed"}
 """The buttons of a check page that answer yes or no, each with its field."""
 
 

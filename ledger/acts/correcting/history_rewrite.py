@@ -226,7 +226,9 @@ class HistoryRewrite:
                     update={"stands_at": anchor.stands_at, "changes": changes}
                 ),
                 # The correction of a late document remains a late document.
-                "inserted_at": origin.inserted_at if Scorecard.owns(new.stream) else None,
+                "inserted_at": origin.inserted_at
+                if kind_of(new.stream) == kind_of(origin.stream)
+                else None,
             }
             self._queued_events[anchor.position].append(new.model_copy(update=envelope))
         self._corrected_pairs += [(old, right[0] if right else old) for old in unpaired_events]
@@ -369,7 +371,7 @@ class HistoryRewrite:
     def _review_flag_for(self, decision: AnyRecorded) -> Event | None:
         """Return a flag if the award is new or rejudged, and its verdict has worsened since."""
         desk, stream, level = self._desk, decision.stream, decision.facts.level
-        award = Award.folded(stream, self._past.history(stream))
+        award = Award.folded(stream, self._past.before_cursor(stream))
         was_granted = desk.state(Award, stream).is_granted(level)
         is_new_or_rejudged = not was_granted or decision.position in self._rejudged
         if not (award.is_granted(level) and is_new_or_rejudged):
@@ -539,7 +541,7 @@ class HistoryRewrite:
             if facts.decided in self._rejudged and facts.after.differs(facts.before):
                 return None  # `flag_new_grants` judges this decision afresh.
         # Any other derived event stays, unless it refers to an event that its stream has lost.
-        remaining_positions = {event.position for event in self._past.history(stream)}
+        remaining_positions = {event.position for event in self._past.before_cursor(stream)}
         void_positions = {event.position for event in self.events_to_void if event.stream == stream}
         lost_positions = void_positions - remaining_positions
         return facts if lost_positions.isdisjoint(positions_named(facts)) else None
@@ -576,7 +578,7 @@ class HistoryRewrite:
     def _rewrite(self, event: AnyRecorded, *new_events: AnyRecorded) -> None:
         """Cut an event's stream off at the cursor, append `new_events`, and mark it as affected."""
         past, stream = self._past, event.stream
-        past.rewritten[stream] = (*past.history(stream), *new_events)
+        past.rewritten[stream] = (*past.before_cursor(stream), *new_events)
         self.affected_keys |= keys_affected_by(self._desk.ledger, event)
         card = Scorecard.folded(stream, past.rewritten[stream]) if Scorecard.owns(stream) else None
         if card and card.has_relative_criteria and card.criteria not in self._comparing_criteria:

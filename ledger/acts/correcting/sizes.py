@@ -30,21 +30,17 @@ def deduction_figures(
     card: Scorecard,
     before: Decimal | None,
     figure: Decimal,
-    *,
-    keep_size: bool = False,
 ) -> dict[str, Any]:
     """Return `before`, `after` and `amount` of a reprimand's deduction from new starting points.
 
-    The deduction keeps its size, unless its source states the resulting points (`figure`) and
-    `keep_size` is off. Raises Refused if the criterion has no points to deduct from, or if `figure`
-    would raise them.
+    The deduction keeps its size, unless its source states the resulting points (`figure`).
+    Raises Refused if the criterion has no points to deduct from, or if `figure` would raise them.
     """
     criterion, size = application.criterion, application.intended_deduction
     if before is None:
         raise Refused(f"tiêu chí {criterion} chưa có điểm để trừ")
     is_already_deducted = application.included  # the starting points contain the deduction
-    keeps_size = keep_size or not application.states_resulting_points
-    if keeps_size and size is not None:
+    if not application.states_resulting_points and size is not None:
         still_to_deduct = NOTHING if is_already_deducted else size
         after = _clamp(card, criterion, before - still_to_deduct)
     elif figure > before:
@@ -55,7 +51,9 @@ def deduction_figures(
     else:
         after = figure
     # `amount` is stored only where `before - after` does not give it.
-    is_amount_implied = size == before - after and not is_already_deducted
+    is_amount_implied = application.by_points or (
+        size == before - after and not is_already_deducted
+    )
     return {"before": before, "after": after, "amount": None if is_amount_implied else size}
 
 

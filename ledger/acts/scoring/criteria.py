@@ -37,9 +37,10 @@ from ledger.aggregates.criteria import (
     WhenNotApplicable,
 )
 from ledger.aggregates.criteria.criteria import with_default_penalty_limits, with_tariff_line
-from ledger.aggregates.scorecard import SCORERS
+from ledger.aggregates.scorecard import SCORERS, Scorecard
 from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Role
+from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, Event, standing, viet_stream
 from ledger.kernel.fields import NEW_CODE, Called, CodeOf
 from ledger.kernel.refusals import Faults, Refused
@@ -514,8 +515,19 @@ def mark_not_applicable(
     reason: Reason = None,
     document: Document | None = None,
 ) -> Receipt:
-    """Record that a criterion does not apply to a unit."""
+    """Record that a criterion does not apply to a unit.
+
+    It counts for the unit's self-scores of later days, also for those that are already recorded.
+    """
     check_cluster_members(desk, [unit], "unit")
-    return desk.on(CriteriaSet, season, cluster, group).decide(
+    card = desk.state(Scorecard, Scorecard.stream_id(season, unit))
+    receipt = desk.on(CriteriaSet, season, cluster, group).decide(
         lambda s: s.mark_not_applicable(unit, criterion, reason=reason, document=document)
     )
+    if criterion not in card.leaves:
+        return receipt
+    says = both(
+        f"{unit} đã tự chấm tiêu chí {criterion} từ trước; điểm chỉ đổi khi đơn vị gửi lại",
+        f"{unit} scored {criterion} before this. Its points change only with a new self-score.",
+    )
+    return receipt._replace(notices=(says,))

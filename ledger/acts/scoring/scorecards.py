@@ -10,12 +10,14 @@ from typing import Annotated
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
+from ledger.acts.days import is_later
 from ledger.acts.lookups import check_registered_units, criteria_for
 from ledger.acts.offering import SELF_SCORING, Offering
 from ledger.acts.required_fields import Needed, NeededWhen, Reason
 from ledger.acts.rights import COUNCIL, DEPUTY, HEAD, STANDING_BODY, UNIT
 from ledger.acts.scoring.cited_numbers import with_noted_papers
 from ledger.acts.scoring.recomputing import load_others_results
+from ledger.aggregates.criteria import CriteriaSet
 from ledger.aggregates.scorecard import (
     OPEN_FOR_HEAD,
     OPEN_FOR_UNIT,
@@ -44,6 +46,7 @@ from ledger.kernel.fields import Called
 from ledger.kernel.terms import CriterionCode, Document, Documents, ReasonText, SeasonCode, UnitCode
 from ledger.kernel.values import DocumentRef
 from ledger.rulebook.deadlines import due_in_season, yearly_day
+from ledger.rulebook.tariffs import TARIFF_LINE
 from ledger.rulebook.total_line import is_total_only, total_leaves
 
 CARD_STREAM = Scorecard.stream_template
@@ -134,12 +137,14 @@ def _record_first_points(
     document: DocumentRef | None,
     entered_by: str | None = None,
 ) -> Receipt:
-    """Record a scorecard's initial points, against the latest criteria that apply to the unit.
+    """Record a scorecard's initial points, against the criteria that apply to the unit on its day.
 
     `entered_by` is None for a self-score. Otherwise it names who scored in the unit's place, and
     the review is opened too.
     """
     criteria, leaves = criteria_for(desk, season, unit)
+    if earlier_criteria := _criteria_of_day(desk, criteria, unit, lines):
+        criteria, leaves = earlier_criteria, earlier_criteria.leaves(unit)
     unsent = bool(entered_by) and desk.scope.rules.scoring.self
     rescaling = criteria.rescaling(unit)
     if unsent and is_total_only([line.criterion for line in lines]):
@@ -171,6 +176,19 @@ def _record_first_points(
     return desk.on(Scorecard, season, unit).decide(
         decision, relies_on={criteria.stream: criteria.version, **versions}
     )
+
+
+def _criteria_of_day(
+    desk: Desk, criteria: CriteriaSet, unit: str, lines: Sequence[SelfScored]
+) -> CriteriaSet | None:
+    """Return a set without its later-dated versions and exemptions, if `lines` follow that."""
+    later_positions = [r.position for r in criteria.past if is_later(r, desk.mandate.on)]
+    if not (desk.mandate.dated and later_positions):
+        return None
+    of_day = CriteriaSet.folded(criteria.stream, criteria.past, without=later_positions)
+    codes = {TARIFF_LINE, *(line.criterion for line in lines)}
+    is_followed = of_day.covers(unit) and codes == {TARIFF_LINE, *of_day.leaves(unit)}
+    return of_day.but(version=criteria.version) if is_followed else None
 
 
 @act(

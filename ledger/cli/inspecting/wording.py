@@ -46,7 +46,7 @@ from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.validity import out_of_date
 
 _OMITTED = frozenset({
-    "assumed", "by_meeting", "conflict", "early", "from_table", "implied",
+    "assumed", "by_meeting", "by_points", "conflict", "early", "from_table", "implied",
     "app", "digest", "file", "log", "mark", "own_names", "pass_sha256", "person",
     "rescaling", "root", "scale", "secret_sha256", "story", "text", "wording",
     "CriterionAdjusted.covers", "ReprimandApplied.covers", "ReprimandReversed.covers",

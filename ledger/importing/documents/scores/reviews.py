@@ -24,7 +24,7 @@ from itertools import count
 from urllib.parse import urlencode
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.late_papers import PastOfDay, card_at_day, first_blocking_event
+from ledger.acts.correcting.past_of_day import PastOfDay, stream_at_day
 from ledger.acts.correcting.requests import RequestValues
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import LOCKED_STAGES, RECOMPUTABLE_STAGES, Layer
@@ -68,7 +68,7 @@ from ledger.importing.documents.scores.typed_table import CITATION_FIELD, typed_
 from ledger.importing.matching import Values
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
-from ledger.kernel.values import viet, viet_day
+from ledger.kernel.values import viet
 from ledger.ledger import Ledger
 from ledger.rulebook.steps import agrees_at_conference, has_meeting
 from ledger.rulebook.tariffs import TARIFF_LINE
@@ -253,7 +253,6 @@ class _ReviewFormBuilder:
         self.fields: dict[str, str] = {}
         self.ask = partial(self.form.ask, table)
         self.replaced_prefixes: tuple[str, ...] = ()  # draft fields that start so are discarded
-        self._appends = False  # the user chose to append a late document instead of inserting it
         self._planned_nominations: Collection[Key] = ()
         """The nominations that the plan deals with, as unit and award."""
         rows = (f"lines.{n}." for n in self.draft.row_numbers("lines"))
@@ -369,24 +368,14 @@ class _ReviewFormBuilder:
     ) -> Choices:
         """Return the ledger view to continue with: as of the document's date, if it is late.
 
-        It is late if some scorecards have events with later dates. The current view is kept if
-        those events rule out inserting the document, or if the user chooses to append it.
+        It is late if some scorecards have events with later dates.
         """
         day = plan.day
         cards = map(self._choices.card_of, units)
-        later = [r for card in cards if day for r in card_at_day(card.past, day).later]
+        later = [r for card in cards if day for r in stream_at_day(card.past, day).later]
         if self._locks_scores(paper) and any(r.facts.nature == "FACT" for r in later):
             return self._choices  # the cluster could not have taken those steps after its lock
-        is_locked = any(r.facts.goes_by_total == Layer.AGREED for r in later)
-        if not (day and later) or (first_blocking_event(plan.uploader, later) and not is_locked):
-            return self._choices
-        options = {
-            _YES: f"Vào đúng ngày {viet_day(day)}",
-            _NO: "Sau cùng, như một lần đổi điểm nữa",
-        }
-        if self.ask("ghi-muon", "Sổ đã có việc của ngày muộn hơn. Ghi bảng này", options) == _NO:
-            self._appends = True
-        else:
+        if day and later:
             self._choices = Choices(
                 PastOfDay(plan.ledger, day).ledger, plan.uploader, ACTIONS[ACT], plan.place
             )
@@ -680,8 +669,6 @@ class _ReviewFormBuilder:
                 self._put(unit, **row)
         if meeting is None or (is_entered and all(map(_ATTENDANCE_FIELD.match, self.fields))):
             return {}
-        if self.fields and self._appends:
-            self.fields["late"] = "0"
         # A clerk enters the table for others, and cites it as the `source` instead.
         needs_citation = self.fields and not self._choices.is_clerk_only
         question = "van-ban", "Văn bản: loại, số và ngày"

@@ -1,0 +1,106 @@
+"""The ledger as it was on a late document's date, by everything known now (ADR 66).
+
+`Steps` are events. A "card" is a scorecard.
+"""
+
+from datetime import date
+from typing import NamedTuple
+
+from ledger.acts.correcting.history_rewrite import Steps
+from ledger.acts.correcting.replaying import PastJournal, waits_for_its_day
+from ledger.acts.days import is_later
+from ledger.aggregates.scorecard import CardStage, ReviewOpened, Scorecard
+from ledger.aggregates.scorecard.movements import depends_on_points_of
+from ledger.journal.overlay import History
+from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.values import LAST_POSITION
+from ledger.ledger import Ledger
+from ledger.projections.inversions import stated_day
+from ledger.questions.inspecting.stored_event import positions_named
+
+
+class StreamAtDay(NamedTuple):
+    """A stream's valid events, split at the date of a late document.
+
+    Attributes:
+        untouched: The events before the first one that has a later date.
+        moved_ahead: Events stored after that point, but dated no later than the document and
+            independent of `later`. They are moved in front of the document.
+        later: All remaining events. They are replayed after the document.
+    """
+
+    untouched: Steps
+    moved_ahead: Steps
+    later: Steps
+
+
+def stream_at_day(valid: Steps, day: date) -> StreamAtDay:
+    """Split a stream's valid events into those that belong before and after a date."""
+    split = next((n for n, event in enumerate(valid) if is_later(event, day)), len(valid))
+    ahead, later = list[AnyRecorded](), list[AnyRecorded]()
+    for event in valid[split:]:
+        references = {*positions_named(event.facts)}
+        is_on_or_before = (stated_day(event) or date.max) <= day
+        dependencies = (
+            depends_on_points_of(event.facts, other.facts) or other.position in references
+            for other in later
+        )
+        if is_on_or_before and not any(dependencies):
+            ahead.append(event)
+        else:
+            later.append(event)
+    return StreamAtDay(valid[:split], ahead, later)
+
+
+class PastOfDay(PastJournal):
+    """A journal for dry runs that shows a season without its later-dated events.
+
+    Scorecards ignore the cursor: a replay shows their later events one by one, in the order of
+    their days, by adding to `passed_positions`.
+    """
+
+    def __init__(self, ledger: Ledger, day: date, *, opens: bool = False) -> None:
+        """Rewind to `day`. With `opens`, treat a review that was opened later as already open."""
+        super().__init__(ledger)
+        self.cursor, self.day = (LAST_POSITION, 0), day
+        self._first_day, self._open_reviews = day, opens
+        self.cards: dict[str, StreamAtDay] = {}
+        """By stream, the scorecards read so far."""
+        self.openings: dict[str, AnyRecorded] = {}
+        """By stream, the `ReviewOpened` events that `opens` added."""
+        self.passed_positions: set[int] | None = None
+        """The events to show besides a card's `untouched` ones; by default, its `moved_ahead`."""
+
+    def hidden_events(self) -> list[AnyRecorded]:
+        """Return the later events of the streams read so far: on scorecards last."""
+        valid = (event for history in self.base_histories.values() for event in standing(history))
+        return [
+            *(event for event in valid if waits_for_its_day(event, self._first_day)),
+            *(event for card in self.cards.values() for event in card.later),
+        ]
+
+    def _events_before(self, stream: str, history: History) -> History:
+        """Return a stream's valid events, without the later events of a scorecard."""
+        if not Scorecard.owns(stream):
+            return super()._events_before(stream, history)
+        if stream not in self.cards:
+            self.cards[stream] = stream_at_day(standing(history), self._first_day)
+        untouched, moved_ahead, later = self.cards[stream]
+        if self.passed_positions is not None:
+            passed_events = (
+                r for r in (*moved_ahead, *later) if r.position in self.passed_positions
+            )
+            return (*untouched, *passed_events)
+        earlier = (*untouched, *moved_ahead)
+        return (*earlier, *self._implied_opening(stream, earlier, later))
+
+    def _implied_opening(self, stream: str, earlier: Steps, later: Steps) -> Steps:
+        """With `opens`, return the later opening of the review, redated, if the card needs it."""
+        opening = next((event for event in later if type(event.facts) is ReviewOpened), None)
+        if not (self._open_reviews and opening):
+            return ()
+        card = Scorecard.folded(stream, earlier)
+        if card.stage is not CardStage.SUBMITTED:
+            return ()
+        changes = {"on": self._first_day, "facts": card.open_review(implied=True)}
+        return [self.openings.setdefault(stream, opening.model_copy(update=changes))]
