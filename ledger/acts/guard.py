@@ -37,7 +37,7 @@ from ledger.kernel.actors import Actor, Role
 from ledger.kernel.events import State
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import cluster_result
+from ledger.projections.cluster_result import award_by_date, cluster_result
 from ledger.questions.disagreements.moved_places import lost_places
 from ledger.rulebook.regulation import Regulation
 
@@ -151,7 +151,7 @@ def _award_allows(
         lost_slots = lost_places(ledger.reckoning(), season, cluster)
         if any(slot.unit == unit for slot in lost_slots):
             return True
-    return offer.has_level(ledger.state(Award, season, unit))
+    return offer.has_level(award_by_date(ledger.reckoning(), season, unit))
 
 
 def _any_card_ready(

@@ -13,7 +13,7 @@ value that an event sets and another can overwrite. `standing` drops a history's
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from decimal import Decimal
-from functools import cache
+from functools import cache, partial
 
 from ledger.acts.dry_runs import ValidatingJournal
 from ledger.aggregates.award import Award, AwardDecided, AwardNominated, AwardProposed
@@ -40,7 +40,8 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.setting import SettingKey
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import result_of_units_cluster
+from ledger.projections.award_verdicts import AwardJudge, counts_on
+from ledger.projections.cluster_result import ClusterRanking, result_of_units_cluster
 from ledger.projections.conflict_marks import MARKING
 from ledger.projections.eligibility import load_known_facts, unit_eligibility_streams, verdict_for
 from ledger.projections.history import units_of
@@ -48,7 +49,6 @@ from ledger.projections.inversions import days_of, inversions
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import documents_of
-from ledger.questions.awarding.award_grounds import case_without, facts_after
 from ledger.questions.awarding.ground_conflicts import (
     GroundConflict,
     conflicts_in,
@@ -207,8 +207,9 @@ def _broken_rules_notice(reckoning: Reckoning, grant: AnyRecorded) -> str:
     ratings = reckoning.streams(PartyRating.stream_prefix(season))
     histories = reckoning.histories([*unit_eligibility_streams(season, unit), *ratings])
     # Assess the unit as of the grant's date, without what happened after it.
-    later_events = facts_after(histories, unit, grant.on) if grant.dated else []
-    case = case_without(histories, Award(stream=grant.stream), grant.on, later_events)
+    ranking = ClusterRanking(reckoning, season, unit)
+    judge = AwardJudge(season, unit, histories, ranking, reckoning.regulations.by_id)
+    case = judge.case(partial(counts_on, grant.on if grant.dated else None), grant.on)
     rules = reckoning.regulations.by_id(case.regulation)
     _, assessment = verdict_for(case, level, verdict.requested, rules)
     vietnamese, english = [verdict.words(grant.facts.display_names)], []

@@ -21,6 +21,7 @@ from datetime import date
 from decimal import Decimal
 from fractions import Fraction
 from functools import cached_property
+from typing import Protocol
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.award.procedure_events import AwardBallotRecorded
@@ -34,6 +35,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, Histories
+from ledger.projections.award_verdicts import AwardJudge, EventTest, events_counting
 from ledger.projections.card_score import NO_SCORE, Score, score_from_row
 from ledger.projections.eligibility import (
     SEASON_ITSELF,
@@ -41,12 +43,14 @@ from ledger.projections.eligibility import (
     build_unit_case,
     facts_by_unit,
     known_facts_from_row,
+    unit_eligibility_streams,
 )
 from ledger.projections.projection import rows_in_memory
 from ledger.projections.rosters import (
     MemberPlace,
     rosters,
     season_members,
+    streams_naming,
     streams_relevant_to,
     transferred_from,
 )
@@ -465,6 +469,25 @@ class ClusterResult:
                 orders[level] = (*other_units, *listed_units)
         return orders
 
+    def downgrade_by_rank(self, unit: str, level: str) -> str | None:
+        """Return the award that a unit's rank earns, if its downgrade is not below `level`."""
+        placing, rank = self.open_placing, self.rules.rank
+        if not (higher := placing.lowered_from.get(unit)):
+            return None
+        _, lower = placing.grounds[unit].at_best(higher)
+        return higher if lower and rank[level] >= rank[lower] else None
+
+    def unconfirmed_downgrade(self, unit: str, level: str) -> str | None:
+        """Return an award that no quota offers, from which a unit may be downgraded to `level`.
+
+        Without a quota document, nobody can say that the cluster had no slot for that award.
+        """
+        grounds = self.open_placing.grounds.get(unit)
+        if self.quotas or level in self.limited_awards or not grounds:
+            return None
+        higher_awards = self.rules.in_order(self.omitted_levels - {level})
+        return next((a for a in higher_awards if grounds.at_best(a) == (a, level)), None)
+
     def places_for_award(
         self, level: str, number: int | None, without: Container[str] = ()
     ) -> Places:
@@ -590,10 +613,13 @@ def result_among(
 def cluster_histories(
     reckoning: Reckoning, season: str, cluster: str, members: Sequence[MemberPlace]
 ) -> Histories:
-    """Load the events needed to compute the result of these cluster members, by stream id."""
+    """Load the events needed to compute the result of these cluster members, by stream id.
+
+    The award streams have the verdicts and review flags by date: see `award_history`.
+    """
     reckoning.expect_complete()
     ratings = PartyRating.stream_prefix(season)
-    return reckoning.histories(
+    histories = reckoning.histories(
         [
             Season.stream_id(season),
             Guidance.stream_id(season),
@@ -605,3 +631,102 @@ def cluster_histories(
             ),
         ]
     )
+    for unit, _ in members:
+        if histories[stream := Award.stream_id(season, unit)]:
+            histories[stream] = award_history(reckoning, season, unit)
+    return histories
+
+
+def award_by_date(reckoning: Reckoning, season: str, unit: str) -> Award:
+    """Return a unit's awards as users see them, with the verdicts and review flags by date."""
+    stream = Award.stream_id(season, unit)
+    has_events = reckoning.histories([stream])[stream]
+    return Award.folded(stream, award_history(reckoning, season, unit) if has_events else ())
+
+
+@reckoned
+def award_history(reckoning: Reckoning, season: str, unit: str) -> tuple[AnyRecorded, ...]:
+    """Return a unit's award events as typing in the order of days would have given them."""
+    ratings = streams_naming(reckoning, unit, PartyRating.stream_prefix(season))
+    streams = [Award.stream_id(season, unit), *unit_eligibility_streams(season, unit), *ratings]
+    ranking = ClusterRanking(reckoning, season, unit)
+    histories = reckoning.histories(streams)
+    return tuple(
+        AwardJudge(season, unit, histories, ranking, reckoning.regulations.by_id).history()
+    )
+
+
+class EventSource(Protocol):
+    """Where stored events are read from: the journal, or a view of it."""
+
+    def streams(self, prefix: str) -> Sequence[str]:
+        """Return the ids of the streams that begin with a prefix, in order."""
+        ...
+
+    def histories(self, streams: Sequence[str]) -> Histories:
+        """Return the events of streams, by stream."""
+        ...
+
+
+@dataclass
+class ClusterRanking:
+    """Reads a unit's cluster on demand, to tell an `AwardJudge` what the unit's rank earned.
+
+    `loaded` holds the streams read so far. Those put there beforehand replace the stored ones.
+    """
+
+    source: EventSource
+    season: str
+    unit: str
+    loaded: dict[str, Sequence[AnyRecorded]] = field(default_factory=dict)
+
+    def _load(self, streams: Sequence[str]) -> Histories:
+        if unread := [stream for stream in streams if stream not in self.loaded]:
+            self.loaded |= self.source.histories(unread)
+        return {stream: self.loaded[stream] for stream in streams}
+
+    @cached_property
+    def _clusters(self) -> list[Cluster]:
+        histories = self.source.histories(self.source.streams(Cluster.stream_prefix()))
+        return [Cluster.folded(stream, history) for stream, history in histories.items()]
+
+    def _home(self, day: date | None) -> tuple[str, list[MemberPlace]]:
+        """Return the code and members of the unit's cluster on a day; no members without one."""
+        stream = Season.stream_id(self.season)
+        year = Season.folded(stream, self._load([stream])[stream])
+        for cluster in self._clusters:
+            members = season_members(cluster, year, day)
+            if cluster.council == year.council and (self.unit, None) in members:
+                return Cluster.part(cluster.stream, "cluster"), members
+        return NO_CLUSTER, []
+
+    def histories(self, day: date | None) -> Histories:
+        """Return the streams on which the ranking of the unit's cluster on a day depends."""
+        _, members = self._home(day)
+        return self._load(
+            [
+                Guidance.stream_id(self.season),
+                *(kind.stream_id(self.season, m.unit) for m in members for kind in UNIT_AGGREGATES),
+                *self.source.streams(PartyRating.stream_prefix(self.season)),
+            ]
+        )
+
+    def lowered_from(
+        self, level: str, rules: Regulation, day: date | None, counts: EventTest, *, nominates: bool
+    ) -> str | None:
+        """Return the higher award from which the unit's rank shows it downgraded to `level`.
+
+        For a nomination that counts only if a quota gives the unit the higher award.
+        """
+        cluster, members = self._home(day)
+        if not members:
+            return None
+        histories = {**self._load([Season.stream_id(self.season)]), **self.histories(day)}
+        result = result_from_histories(
+            self.season, cluster, members, rules, events_counting(histories, counts)
+        )
+        higher = result.downgrade_by_rank(self.unit, level)
+        if not nominates:
+            return higher or result.unconfirmed_downgrade(self.unit, level)
+        has_quota_slot = higher and result.placing.awards[higher].number is not None
+        return higher if has_quota_slot and higher not in omitted_awards(rules, quotas=()) else None

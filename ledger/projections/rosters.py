@@ -104,6 +104,13 @@ def streams_relevant_to(reckoning: Reckoning, cluster: str, prefix: str) -> tupl
 
 
 @reckoned
+def streams_naming(reckoning: Reckoning, unit: str, prefix: str) -> tuple[str, ...]:
+    """Return the ids of the streams under `prefix` that may be relevant to a unit."""
+    naming = _streams_by_code(reckoning, prefix)
+    return (*naming.get(unit, ()), *naming.get(None, ()))
+
+
+@reckoned
 def _streams_by_code(reckoning: Reckoning, prefix: str) -> Mapping[str | None, list[str]]:
     """Index the ids of the streams under `prefix` by the unit and cluster codes that they mention.
 

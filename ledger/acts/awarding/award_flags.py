@@ -5,9 +5,8 @@ A `Verdict` says whether a unit is eligible for an award "level". It is computed
 command changes it, say by cutting the score, a review flag is recorded in that command's
 transaction; the award itself stays granted.
 
-A shortcoming can downgrade a unit to a lower award. So a verdict that says "downgraded below this
-level" may be too harsh: the level may already be the downgrade from a higher award, which the
-ranking of the unit's cluster would have given it.
+Stored verdicts and flags say what was known when they were typed. Queries work both out by date,
+with the same `AwardJudge`.
 
 An `Act` is a decision function bound to a stream. To cite another event of the same transaction,
 it returns a function of the position that the transaction's first event will get. `desk` is the
@@ -29,37 +28,27 @@ from ledger.acts.scoring.recomputing import (
     stream_versions,
     with_events,
 )
-from ledger.aggregates.award import Award, AwardDecided, Level, ReviewCause, Verdict
+from ledger.aggregates.award import Award, Level, ReviewCause, Verdict
 from ledger.aggregates.award.award import Decision, needs_review
-from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.conduct import Conduct
 from ledger.aggregates.grade import grade_stream
-from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.matter import Matters
 from ledger.aggregates.party_organisation import PartyOrganisation
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.journal import Act
-from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, Histories
-from ledger.projections.cluster_result import UNIT_AGGREGATES
+from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, Event, Histories, standing
+from ledger.projections.award_verdicts import AwardJudge, counts_on, verdict_to_record
+from ledger.projections.cluster_result import ClusterRanking
 from ledger.projections.eligibility import (
     NOTHING_KNOWN,
     UnitCase,
     build_unit_case,
     fold_known_facts,
 )
-from ledger.projections.inversions import days_of
 from ledger.projections.projection import kind_of
-from ledger.projections.rosters import MemberPlace, season_members
-from ledger.questions.awarding.award_grounds import (
-    case_without,
-    corrected_total,
-    facts_after,
-    verdict_to_record,
-)
-from ledger.questions.awarding.downgrades import AwardDowngrade, find_downgrade
-from ledger.rulebook.placing import omitted_awards
+from ledger.questions.awarding.award_grounds import corrected_total
 from ledger.rulebook.regulation import Regulation
 
 CAUSES = {
@@ -99,105 +88,55 @@ def case_of(season: str, unit: str, histories: Histories, on: date) -> UnitCase:
     return build_unit_case(fold_known_facts(histories, season, unit) or NOTHING_KNOWN, on)
 
 
-class StepVerdict(NamedTuple):
-    """The verdicts for one nomination, proposal or decision.
+def _judge(desk: ActContext, season: str, unit: str, histories: Histories) -> AwardJudge:
+    ranking = ClusterRanking(desk.ledger.journal, season, unit, {**histories})
+    return AwardJudge(season, unit, histories, ranking, desk.ledger.regulations.by_id)
 
-    Attributes:
-        then: The verdict as of the command's effective date.
-        now: The verdict from all known events, including later-dated ones.
-        cause: The first later-dated event that calls for a review; None if `now` needs none.
-        relies_on: The versions of the streams that were read.
-    """
+
+class StepVerdict(NamedTuple):
+    """The verdict for a step as of its command's day, and the versions of the streams read."""
 
     then: Verdict
-    now: Verdict
-    cause: AnyRecorded | None
     relies_on: dict[str, int]
+
+
+def _award_on_the_day(desk: ActContext, season: str, unit: str) -> tuple[Award, AwardJudge]:
+    """Return a unit's awards by date, as of the command's day, and the judge that read them."""
+    stream = Award.stream_id(season, unit)
+    histories = {
+        **eligibility_histories(desk, season, unit),
+        **desk.ledger.journal.histories([stream]),
+    }
+    judge = _judge(desk, season, unit, histories)
+    events = filter(partial(counts_on, _stated_day(desk)), standing(judge.history()))
+    return Award.folded(stream, [*events]), judge
+
+
+def award_under_review(desk: ActContext, season: str, unit: str) -> tuple[Award, dict[str, int]]:
+    """Return a unit's awards with the flags that users see, and the stream versions read."""
+    award, judge = _award_on_the_day(desk, season, unit)
+    return award, stream_versions(judge.ranking.loaded)
+
+
+def _stated_day(desk: ActContext) -> date | None:
+    return desk.mandate.on if desk.mandate.dated else None
 
 
 def step_verdict(
     desk: ActContext, season: str, unit: str, level: Level, *, nominates: bool = False
 ) -> StepVerdict:
-    """Return the verdicts for a nomination, proposal or decision."""
-    histories = eligibility_histories(desk, season, unit)
-    on, rules = desk.mandate.on, desk.scope.rules
-    award = desk.ledger.state(Award, season, unit)
-    read_versions = {**stream_versions(histories), award.stream: award.version}
-
-    def verdict_without(events: Sequence[AnyRecorded], downgraded_from: Level) -> Verdict:
-        unit_case = case_without(histories, award, on, events)
-        case_rules = desk.ledger.regulations.by_id(unit_case.regulation)
-        return verdict_to_record(unit_case, level, award, case_rules, downgraded_from)
-
-    stated_day = on if desk.mandate.dated else None
-    later_events = facts_after(histories, unit, on) if stated_day else []
-    downgraded_from = level
-    day_verdict = verdict_without(later_events, downgraded_from)
-    if _falls_below(level, day_verdict):
-        downgrade = _downgrade_by_ranking(
-            desk, award, level, histories, read_versions, rules, stated_day
-        )
-        if downgrade and (_counts_for_nomination(downgrade, rules) or not nominates):
-            downgraded_from = downgrade.higher
-            day_verdict = verdict_without(later_events, downgraded_from)
-    now = verdict_without((), downgraded_from) if later_events else day_verdict
-    calls_for_review = partial(needs_review, level, day_verdict, rules=rules)
-    if not calls_for_review(now):
-        return StepVerdict(day_verdict, now, cause=None, relies_on=read_versions)
-    # Add the later events back one by one, to find the first that makes a review necessary.
-    cause = next(
-        event
-        for added_count, event in enumerate(later_events, 1)
-        if calls_for_review(verdict_without(later_events[added_count:], downgraded_from))
-    )
-    return StepVerdict(day_verdict, now, cause, read_versions)
-
-
-def _counts_for_nomination(downgrade: AwardDowngrade, rules: Regulation) -> bool:
-    """Return whether a nomination for the lower award counts as already downgraded.
-
-    It does only if a quota gives the unit the higher award, and that has conditions of its own.
-    """
-    return downgrade.has_quota_slot and downgrade.higher not in omitted_awards(rules, quotas=())
+    """Return the verdict for a nomination, proposal or decision."""
+    award, judge = _award_on_the_day(desk, season, unit)
+    day = _stated_day(desk)
+    counts = partial(counts_on, day)
+    unit_case = judge.case(counts, desk.mandate.on)
+    rules = desk.ledger.regulations.by_id(unit_case.regulation)
+    verdict, _ = judge.verdict(unit_case, level, award, rules, day, counts, nominates=nominates)
+    return StepVerdict(verdict, stream_versions(judge.ranking.loaded))
 
 
 def _season_and_unit(award: Award) -> tuple[str, str]:
     return Award.part(award.stream, "season"), Award.part(award.stream, "unit")
-
-
-def _falls_below(level: Level, verdict: Verdict) -> bool:
-    """Return whether the unit requested and merits `level`, but the verdict downgrades it."""
-    return verdict.headline == "DOWNGRADED" and verdict.requested == verdict.merit == level
-
-
-def _downgrade_by_ranking(
-    desk: ActContext,
-    award: Award,
-    level: Level,
-    own_histories: Histories,
-    read_versions: dict[str, int],
-    rules: Regulation,
-    day: date | None = None,
-) -> AwardDowngrade | None:
-    """Return the downgrade from a higher award that the unit's rank in its cluster implies, if any.
-
-    The versions of the rival units' streams are added to `read_versions`.
-    """
-    season, unit = _season_and_unit(award)
-    year = desk.ledger.state(Season, season)
-    lasting_member = MemberPlace(unit, left_on=None)
-    for cluster in desk.ledger.states(Cluster).values():
-        members = season_members(cluster, year, day)
-        if cluster.council == year.council and lasting_member in members:
-            streams = (
-                kind.stream_id(season, member.unit)
-                for member in members
-                for kind in UNIT_AGGREGATES
-            )
-            rivals = desk.ledger.journal.histories([Guidance.stream_id(season), *streams])
-            read_versions |= stream_versions(rivals) | read_versions  # The version read first wins.
-            return find_downgrade({**rivals, **own_histories}, cluster, award, level, rules, day)
-    return None
 
 
 def verdict_now(
@@ -211,34 +150,6 @@ def verdict_now(
         unit_case, level, award, desk.ledger.regulations.by_id(unit_case.regulation)
     )
     return verdict, {**stream_versions(histories), award.stream: award.version}
-
-
-def flags_on_late_grants(
-    desk: ActContext, acts: Sequence[Act[Any]], verdicts: Mapping[tuple[str, Level], StepVerdict]
-) -> Iterator[Act[Award]]:
-    """Yield a review flag for each backdated grant that a later-dated event already undermines.
-
-    The grant would have got this flag if events had been entered in date order.
-    """
-
-    def flag_act(index: int, grant: AnyRecorded, cause: AnyRecorded, now: Verdict) -> Act[Award]:
-        def flag(award: Award, first_position: int) -> Event:
-            # The grant is in the same transaction, so `award` does not contain it yet.
-            positioned_grant = grant.model_copy(update={"position": first_position + index})
-            return award.after(positioned_grant).flag_review(
-                grant.facts.level, because_of=cause.position, cause=CAUSES[kind_of(cause.stream)],
-                now=now, rules=desk.scope.rules,
-            )  # fmt: skip
-
-        return Act(Award, grant.stream, lambda award: partial(flag, award), on=min(days_of(cause)))
-
-    if not any(verdict.cause for verdict in verdicts.values()):
-        return
-    for index, event in enumerate(preview_events(desk, acts)):
-        verdict = verdicts[Award.part(event.stream, "unit"), event.facts.level]
-        is_grant = type(event.facts) is AwardDecided and event.facts.outcome == "GRANTED"
-        if verdict.cause and is_grant:
-            yield flag_act(index, event, verdict.cause, verdict.now)
 
 
 def review_flags_after(
@@ -347,18 +258,14 @@ def _flags_for_award(
         cause = CAUSES[kind_of(new_events[cause_index].stream)]
         rules = desk.ledger.regulations.by_id(new_case.regulation)
         card = histories[Scorecard.stream_id(season, unit)]
+        judge = _judge(desk, season, unit, histories)
         new_award_events = [event for event in new_events if event.stream == award.stream]
         new_award = Award.folded(award.stream, [*history, *new_award_events])
         for level in (level for level in award.decisions if level in rules.rank):
-            now = verdict_to_record(new_case, level, award, rules)
-            downgraded_from = None
-            if _falls_below(level, now) and (
-                downgrade := _downgrade_by_ranking(
-                    desk, award, level, histories, read_versions, rules
-                )
-            ):
-                downgraded_from = downgrade.higher
-                now = verdict_to_record(new_case, level, award, rules, downgraded_from)
+            now, downgraded_from = judge.verdict(
+                new_case, level, award, rules, day=None, counts=partial(counts_on, None)
+            )
+            read_versions |= stream_versions(judge.ranking.loaded) | read_versions
             at_grant = None
             if grant := new_award.decisions.get(level):
                 at_grant = _corrected_grant_verdict(new_award, grant, card, now)

@@ -12,8 +12,8 @@ from typing import Annotated
 
 from ledger.acts.act import Desk, act
 from ledger.acts.awarding.award_flags import (
+    award_under_review,
     eligibility_histories,
-    flags_on_late_grants,
     step_verdict,
     verdict_now,
 )
@@ -32,7 +32,6 @@ from ledger.acts.rights import (
 from ledger.aggregates.award import (
     Award,
     AwardNominated,
-    AwardReviewFlagged,
     Level,
 )
 from ledger.aggregates.award.terms import (
@@ -49,7 +48,7 @@ from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.complaint import Complaint
 from ledger.aggregates.meeting import Meeting, MeetingHeld
 from ledger.aggregates.party_rating import PartyRating
-from ledger.journal.journal import Act, Receipt
+from ledger.journal.journal import Receipt
 from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import both
 from ledger.kernel.fields import Called
@@ -64,6 +63,7 @@ from ledger.kernel.terms import (
     UnitCode,
 )
 from ledger.kernel.topics import clause_about
+from ledger.projections.award_verdicts import counts_for
 from ledger.projections.versions import carried_from
 from ledger.questions.disagreements.moved_places import lost_places
 from ledger.questions.owed.on_awards import decision_overruled_by
@@ -362,9 +362,7 @@ def decide(
     must_be_award(desk, level)
     acting_authority = deciding_authority(desk, outcome, level, authority)
     verdicts = step_verdict(desk, season, unit, level)
-    deciding = Act(
-        Award,
-        Award.stream_id(season, unit),
+    return desk.on(Award, season, unit).decide(
         lambda award: award.decide(
             outcome,
             level,
@@ -374,9 +372,8 @@ def decide(
             reason=reason,
             rules=desk.scope.rules,
         ),
+        relies_on=verdicts.relies_on,
     )
-    flags = flags_on_late_grants(desk, [deciding], {(unit, level): verdicts})
-    return desk.record([deciding, *flags], relies_on=verdicts.relies_on)
 
 
 def deciding_authority(
@@ -506,45 +503,36 @@ def flag_review(
     `because_of` is that event's position. It must concern the unit and come after the grant.
     """
     must_be_award(desk, level)
-    sort_positions = _sort_positions_of_unit_events(desk, season, unit)
-    verdict, relies_on = verdict_now(desk, season, unit, level)
-
-    def is_cause_before_grant(award: Award) -> bool:
-        award_sort_positions = {event.position: event.stands_at for event in award.past}
-        grant_sorts_at = award_sort_positions[award.decisions[level].position]
-        cause_sorts_at = sort_positions.get(because_of, 0)  # 0 refuses an unrelated event too
-        return cause_sorts_at < grant_sorts_at
-
-    def decision(award: Award) -> AwardReviewFlagged:
-        if award.is_granted(level) and is_cause_before_grant(award):
-            raise Refused(
-                f"sự kiện số {because_of} không phải là sự kiện về đơn vị sau quyết định tặng",
-                under=clause_about("award.decide"),
-                field="because_of",
-            )
-        return award.flag_review(
-            level, because_of=because_of, cause=cause, now=verdict, rules=desk.scope.rules
+    award, read_versions = award_under_review(desk, season, unit)
+    verdict, relies_on = verdict_now(desk, season, unit, level, award)
+    if award.is_granted(level) and not _is_later_ground(desk, award, level, because_of):
+        raise Refused(
+            f"sự kiện số {because_of} không phải là sự kiện về đơn vị sau quyết định tặng",
+            under=clause_about("award.decide"),
+            field="because_of",
         )
+    return desk.on(Award, season, unit).decide(
+        lambda _: award.flag_review(
+            level, because_of=because_of, cause=cause, now=verdict, rules=desk.scope.rules
+        ),
+        relies_on=relies_on | read_versions,
+    )
 
-    return desk.on(Award, season, unit).decide(decision, relies_on=relies_on)
 
-
-def _sort_positions_of_unit_events(desk: Desk, season: str, unit: str) -> dict[int, int]:
-    """Map the position of each event that affects a unit's eligibility to where it sorts.
-
-    A replayed copy of an event sorts where the original did (`stands_at`): it is nothing new.
-    """
-    sort_positions = {}
+def _is_later_ground(desk: Desk, award: Award, level: Level, position: int) -> bool:
+    """Return whether an event affects a unit's eligibility, and came after its grant."""
+    season, unit = Award.part(award.stream, "season"), Award.part(award.stream, "unit")
+    grant = next(event for event in award.past if event.position == award.decisions[level].position)
     for stream, history in eligibility_histories(desk, season, unit).items():
         is_rating_of_others = PartyRating.owns(stream) and not any(
             unit in event.facts.concerns() for event in history
         )
-        if is_rating_of_others:
-            continue
-        for event in history:
-            is_replayed_copy = carried_from(event)
-            sort_positions[event.position] = event.stands_at if is_replayed_copy else event.position
-    return sort_positions
+        for event in () if is_rating_of_others else history:
+            if event.position == position:
+                # A late entry or a correction is news too; a replayed copy is not.
+                is_typed_since = position > grant.stands_at and not carried_from(event)
+                return is_typed_since or not counts_for(grant, event)
+    return False
 
 
 _GRANTORS = (Role.CITY, Role.DISTRICT)
@@ -578,16 +566,16 @@ def close_review(
     ruling cancels the grant cannot be closed this way.
     """
     rules = rules_defining_award(desk, season, unit, level)
-    award = desk.ledger.state(Award, season, unit)
-    read_versions: dict[str, int] = {}
+    award, read_versions = award_under_review(desk, season, unit)
     lost_slots = lost_places(desk.ledger.reckoning(), season, desk.scope.cluster or "")
     has_lost_slot = any((slot.unit, slot.level) == (unit, level) for slot in lost_slots)
     is_grantor = desk.mandate.by.role in _GRANTORS
     has_ordinary_review = has_lost_slot or award.is_flagged(level)
     if complaint or is_grantor or not has_ordinary_review:
-        complaint, read_versions = _complaint_to_close(desk, season, award, level, complaint)
+        complaint, complaint_version = _complaint_to_close(desk, season, award, level, complaint)
+        read_versions |= complaint_version
     return desk.on(Award, season, unit).decide(
-        lambda award: award.close_review(
+        lambda _: award.close_review(
             level,
             reason=reason,
             document=document,
@@ -602,7 +590,7 @@ def close_review(
 def _complaint_to_close(
     desk: Desk, season: str, award: Award, level: Level, named_complaint: str | None
 ) -> tuple[str | None, dict[str, int]]:
-    """Return the complaint whose ruling amends a grant, and the versions of the streams read.
+    """Return the complaint whose ruling amends a grant, and the version of its stream.
 
     If there is none, return `named_complaint`; it is an error if that is set, or if another kind of
     ruling is pending. Raises NotAllowed for the city or the district, unless a ruling went against
@@ -622,7 +610,7 @@ def _complaint_to_close(
         raise NotAllowed("cấp đã tặng chỉ ghi việc sửa đổi quyết định của mình sau khiếu nại")
     # `may_stay`: the ruling amends a grant rather than cancelling it.
     if code := next((ruling.complaint for ruling in rulings if ruling.may_stay), None):
-        return code, {state.stream: state.version for state in (award, complaints[code])}
+        return code, {complaints[code].stream: complaints[code].version}
     if rulings or named_complaint:
         says = "chỉ giữ được khen thưởng khi khiếu nại được giải quyết theo hướng sửa đổi"
         desk.faults.add(Refused(says, field="complaint"))

@@ -5,13 +5,13 @@ single-award command in `awards.py` or `award_procedure.py`. A "file" is the dos
 an award. A verdict says whether the rules allow an award; `then` is that on the command's date.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from typing import Annotated, Any
 
 from pydantic import Field
 
 from ledger.acts.act import Desk, act
-from ledger.acts.awarding.award_flags import StepVerdict, flags_on_late_grants, step_verdict
+from ledger.acts.awarding.award_flags import StepVerdict, step_verdict
 from ledger.acts.awarding.award_procedure import (
     AWARD_FILE_CLAUSE,
     PublishedFrom,
@@ -316,7 +316,7 @@ def decide_all(
             rules=desk.scope.rules,
         )
 
-    return _record_lines(desk, season, lines, deciding, relies_on, verdicts=verdicts)
+    return _record_lines(desk, season, lines, deciding, relies_on)
 
 
 def _require_council_units(desk: Desk, lines: Sequence[UnitAward]) -> None:
@@ -350,9 +350,8 @@ def _record_lines[L: UnitAward](
     decide: Callable[[Award, L], Event],
     relies_on: dict[str, int] | None = None,
     clause: str | None = None,
-    verdicts: Mapping[tuple[str, Level], StepVerdict] | None = None,
 ) -> Receipt:
-    """Record an event for each line, plus the review flags that `verdicts` call for."""
+    """Record an event for each line."""
     desk.faults.check_unique(
         ((line.unit, line.level) for line in lines),
         "một mức khen thưởng của một đơn vị ghi hai lần",
@@ -373,7 +372,4 @@ def _record_lines[L: UnitAward](
         return Act(Award, AWARD_STREAM.format(season=season, unit=unit), decision)
 
     units = dict.fromkeys(line.unit for line in lines)
-    acts = [unit_act(unit) for unit in units]
-    return desk.record(
-        [*acts, *flags_on_late_grants(desk, acts, verdicts or {})], relies_on=relies_on
-    )
+    return desk.record([unit_act(unit) for unit in units], relies_on=relies_on)

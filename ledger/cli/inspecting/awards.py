@@ -62,7 +62,8 @@ def register_lines(words: AnswerFormatter, answer: AwardRegister, *, whole: bool
             yield f"· {quota.cluster}, {_quota(words, quota)}"
     for award in awards:
         tasks = dict.fromkeys(end.code for end in ends[award.unit, award.level])
-        if whole or award.status == "REFUSED" or award.faults or award.review_flagged or tasks:
+        needs_a_look = award.faults or award.review_flagged or award.rejudged or tasks
+        if whole or award.status == "REFUSED" or needs_a_look:
             first, *others = award_lines(words, award)
             yield from (f"· {award.unit}, {first}", *others)
             for code in tasks:

@@ -272,7 +272,6 @@ def award_lines(words: AnswerFormatter, award: AwardTold) -> Iterator[str]:
         and tr(
             "khi xét ngày {day} có {points}", points=award.points_then, day=award.points_then_on
         ),
-        award.corrected and tr("số đó ghi nhầm, đúng là {points}", points=award.corrected.points),
         award.points_moved
         and award.moved_by
         and tr("sự kiện {event} làm đổi tổng điểm", event=award.moved_by.position),
@@ -290,6 +289,9 @@ def award_lines(words: AnswerFormatter, award: AwardTold) -> Iterator[str]:
     for fault in award.faults:
         source = source_suffix(fault.clause, fault.positions, words.rules)
         yield "    " + tr("Chưa đúng quy định: {fault}", fault=fault_name(fault.code) + source)
+    for step in award.rejudged:
+        source = source_suffix(None, [step.position, *step.late])
+        yield "    " + tr("Kết quả xét khác lúc ghi sổ, {says}", says=step.says) + source
     if award.unrecorded_steps:
         steps = join_parts(*map(fault_name, award.unrecorded_steps))
         yield "    " + tr("Có thể chỉ là chưa ghi: {steps}", steps=steps)

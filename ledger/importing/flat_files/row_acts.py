@@ -19,7 +19,6 @@ from ledger.acts.lookups import with_groups
 from ledger.acts.organising.new_codes import CodeGenerator
 from ledger.acts.scope import Scope, cluster_of, scope_of
 from ledger.acts.submitting import put
-from ledger.aggregates.award import Award
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.party_organisation import PartyOrganisation
@@ -137,15 +136,12 @@ class RowActs:
         return ()
 
     def is_outdated(self, award: RecordedFact) -> bool:
-        """Return whether an award's eligibility verdict or review flags would differ if redone."""
+        """Return whether an award's eligibility verdict would differ if redone."""
         event, unit, level = award.event, award["unit"], award["level"]
         mandate = Mandate(by=self._actor, on=event.on, dated=True)
         desk = Desk(self._ledger, mandate, scope_of(self._ledger, event, event.on))
         verdict = step_verdict(desk, self._season_code, unit, level)
-        decision = self._ledger.state(Award, self._season_code, unit).decisions[level]
-        is_current_decision = decision.position == event.position
-        is_flagged_without_cause = is_current_decision and decision.flags and not verdict.cause
-        return verdict.then.differs(event.facts.verdict) or bool(is_flagged_without_cause)
+        return verdict.then.differs(event.facts.verdict)
 
     def shares_points(self, fact: Fact, criterion: str) -> bool:
         """Return whether a criterion or a group shares any points with that of a fact."""

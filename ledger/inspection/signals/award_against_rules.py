@@ -1,13 +1,13 @@
 """The signal AWARD_AGAINST_RULES: a valid award or nomination that the rules did not allow.
 
 A signal is a pattern that an inspector should check. The rules are not evaluated again here. Each
-decision records the verdict that the rules gave at the time, and the quota findings say which
+decision comes with the verdict of its own day, and the quota findings say which
 units rank outside an award's limited slots ("places"). A "level" is an award's code.
 """
 
 from collections.abc import Iterator
 
-from ledger.aggregates.award import Award, AwardDecided, AwardNominated
+from ledger.aggregates.award import Award, AwardDecided
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.grants import (
     award_as_recorded,
@@ -19,9 +19,11 @@ from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded
+from ledger.projections.day_order import is_before
 from ledger.questions.awarding.ended_nominations import ended_nominations
+from ledger.questions.awarding.first_verdicts import late_entries, with_first_verdict
 from ledger.questions.quotations import quote_verdict
-from ledger.questions.working_year.findings.awards import is_lowered_twice, over_quota
+from ledger.questions.working_year.findings.awards import over_quota
 from ledger.rulebook.placing import depends_on_cluster
 from ledger.rulebook.regulation import Regulation
 
@@ -45,9 +47,8 @@ def award_against_rules_signals(record: ClusterRecord) -> Iterator[SignalView]:
     outside = {finding.positions[0] for finding in findings if finding.code == "OUTSIDE_PLACES"}
     for grant in grants:
         decision = grant.decision.facts
-        # A recorded verdict is ignored if it objects only because it downgraded the award twice.
-        if decision.against_rules and not is_lowered_twice(record.dossier, grant.decision):
-            reason = _verdict_then(decision)
+        if decision.against_rules:
+            reason = _verdict_then(grant.decision)
         elif any(r.position in outside and r.facts.level == decision.level for r in grant.history):
             reason = phrase("theo thứ hạng hiện có, đơn vị ở ngoài số suất")
         else:
@@ -63,16 +64,16 @@ def award_against_rules_signals(record: ClusterRecord) -> Iterator[SignalView]:
             cluster=grant.cluster,
             units=[grant.unit],
             about=[grant.unit, decision.level],
-            positions=[grant.decision.position],
+            positions=[grant.decision.position, *late_entries(grant.decision)],
             strong=True,
             stake=grant.stake(record.rules),
             figures=grant.figures(),
         )
 
 
-def _verdict_then(step: AwardDecided | AwardNominated) -> str:
-    verdict = quote_verdict(step.verdict, step.display_names)
-    return phrase("xét theo quy định khi đó: {verdict}", verdict=verdict)
+def _verdict_then(step: AnyRecorded) -> str:
+    verdict = quote_verdict(step.facts.verdict, step.facts.display_names)
+    return with_first_verdict(phrase("xét theo quy định khi đó: {verdict}", verdict=verdict), step)
 
 
 def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
@@ -91,11 +92,11 @@ def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
         rule = record.rules.award(level)
         slots = record.result.quotas.get(level, rule.places) if rule else None
         slots_taken = sum(
-            other.facts.level == level and other.order < event.order for other in slot_holders
+            other.facts.level == level and is_before(other, event) for other in slot_holders
         )
         reasons = []
         if event.facts.against_rules:
-            reasons.append(_verdict_then(event.facts))
+            reasons.append(_verdict_then(event))
         was_quota_full = slots is not None and slots_taken >= slots
         if was_quota_full and event in slot_holders:
             reasons.append(
@@ -117,7 +118,7 @@ def _nomination_signals(record: ClusterRecord) -> Iterator[SignalView]:
                 cluster=record.code,
                 units=[unit.code],
                 about=[unit.code, level],
-                positions=[event.position],
+                positions=[event.position, *late_entries(event)],
                 strong=True,
                 stake=nomination_stake(record.rules, level, name),
             )
@@ -134,6 +135,6 @@ def _is_decided_since(nomination: AnyRecorded, award: Award, rules: Regulation) 
     decided_levels = (
         event.facts.level
         for event in award.past
-        if type(event.facts) is AwardDecided and event.order > nomination.order
+        if type(event.facts) is AwardDecided and is_before(nomination, event)
     )
     return any(other == level or not ({other, level} & titles) for other in decided_levels)

@@ -5,9 +5,8 @@ points decide, such as an award. For each award still in force, this compares th
 rules say about the unit's eligibility) that the decision relied on with a later one.
 
 A flag is an event that marks the award for review, with the new verdict. The last flag's verdict is
-used, or today's if the change has no flag. An `unflagged_event` is one from an imported file that
-changed the total without a flag. If the decision relied on a mistyped total, the change in points
-is measured from the corrected total.
+used, or today's if the change has no flag. Verdicts and flags are those by date, so a late entry or
+a correction of an earlier day is no change.
 """
 
 from collections.abc import Iterator, Sequence
@@ -22,8 +21,8 @@ from ledger.inspection.signals.grants import StandingGrant, standing_grants
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.stake import rank_of
 from ledger.inspection.signals.view import NO_POINTS, NO_STAKE, SignalKind, SignalView, Stake
-from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
+from ledger.projections.award_verdicts import counts_for
 from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.quotations import quote_verdict
 
@@ -53,10 +52,8 @@ def _grant_signal(record: ClusterRecord, grant: StandingGrant) -> SignalView | N
     flags = grounds.flags
     unit = record.units.get(grant.unit)  # None if the unit has no self-score
     all_changes = unit.changes if unit else ()
-    changes = [change for change in all_changes if change.event.order > grant.decision.order]
-    correction = grounds.total_correction
-    unflagged_event = grounds.unflagged_event
-    old_points = correction.points if correction else old_verdict.points
+    changes = [change for change in all_changes if not counts_for(grant.decision, change.event)]
+    old_points = old_verdict.points
     gain = unit.total - old_points if unit and old_points is not None else NO_POINTS
 
     if flags and flags[-1].facts.after.conclusion != old_verdict.conclusion:
@@ -66,27 +63,20 @@ def _grant_signal(record: ClusterRecord, grant: StandingGrant) -> SignalView | N
             "nay xét theo quy định: {verdict}",
             verdict=quote_verdict(better, Wording.of(record.rules)),
         )
-    elif unit and gain and (changes or flags or unflagged_event):  # only the total has changed
+    elif unit and gain and (changes or flags):  # only the total has changed
         what_changed = phrase("tổng điểm nay là {total}", total=unit.total)
     else:
         return None
 
     stake = _stake_of_gain(record, unit, changes, gain) if unit and gain else NO_STAKE
     # The award is also at stake if the rules now forbid it, unless it was granted against them.
-    is_forbidden = grounds.is_unmet if unflagged_event else flags and flags[-1].facts.contradicts
+    is_forbidden = flags and flags[-1].facts.contradicts
     if is_forbidden and not (grant.decision.facts.against_rules or stake.is_award):
         rank = rank_of(record.rules, grant.decision.facts.level)
         says = phrase("Không còn đủ điều kiện: {award}", award=grant.award)
         stake = Stake("AWARD", says, rank=rank)
 
-    total_then = ""
-    if correction:
-        total_then = both(
-            f" khi {correction.says}",
-            f", with {old_verdict.points} points (since corrected to {correction.points})",
-        )
-    elif old_verdict.points is not None:
-        total_then = phrase(" khi có {points} điểm", points=old_verdict.points)
+    total_then = "" if old_points is None else phrase(" khi có {points} điểm", points=old_points)
     return AWARD_MOVED.signal(
         phrase(
             "{unit} được tặng {award} ngày {day}{total}; {since}.",
@@ -101,7 +91,6 @@ def _grant_signal(record: ClusterRecord, grant: StandingGrant) -> SignalView | N
         about=[grant.unit, grant.decision.facts.level],
         positions=[
             grant.decision.position,
-            *([unflagged_event.position] if unflagged_event else ()),
             *(change.position for change in changes),
             *(position for flag in flags for position in (flag.facts.because_of, flag.position)),
         ],

@@ -1,45 +1,34 @@
 """The basis of an award: the verdict that its last step relied on, today's, and what changed.
 
-A "step" is a nomination, proposal or decision. Each stores the eligibility verdict and the
-total that it relied on ("went by"). A `level` is an award's code. A command that changes the basis
-of a granted award records a review flag (R-27), using the same verdict and comparison as here.
-`Award.reviews` says which flags are open. A mistyped total that was corrected does not count as a
-change: the step keeps the total that it relied on, and queries report the right one.
+A "step" is a nomination, proposal or decision. It comes with the eligibility verdict and the total
+of its own day (see `award_verdicts`). A `level` is an award's code. A later change to the basis of
+a granted award flags it for review (R-27), and `Award.reviews` says which flags are open. A
+mistyped total that was corrected is no such change: queries report it beside the right one.
 
 An event's `position` is where it was appended, and `stands_at` where it sorts: a correction sorts
 where the event that it `corrects` did. To insert a document that is entered late, the events after
 it are voided and replayed; those have `makes_room`. `standing` returns a history's valid events.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
 from itertools import groupby
 
-from ledger.aggregates.award import Award, Level, Verdict, contradicts
+from ledger.aggregates.award import Verdict, contradicts
 from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.award.events import is_merely_downgraded
 from ledger.aggregates.award.wording import Wording
-from ledger.aggregates.scorecard import LineRecomputed, SelfScoreSubmitted
-from ledger.kernel.events import STREAMS, AnyRecorded, EnteredInError, standing
+from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import VIETNAM, Points, viet, viet_day
+from ledger.projections.award_verdicts import RejudgedStep, verdict_to_record
 from ledger.projections.card_score import scores_from_histories
 from ledger.projections.cluster_result import MemberResult
 from ledger.projections.eligibility import (
-    NOTHING_KNOWN,
-    UnitCase,
     build_unit_case,
-    fold_known_facts,
-    verdict_for,
 )
 from ledger.projections.entry_keys import entry_keys
-from ledger.projections.history import units_of
-from ledger.projections.inversions import happened_after
-from ledger.projections.projection import kind_of
-from ledger.rulebook.regulation import Regulation
-
-_FROM_FILES = (SelfScoreSubmitted, LineRecomputed)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -85,6 +74,13 @@ def corrected_total(
     return CorrectedTotal(position=fix.position, on=_entered_on(fix), says=says, points=points)
 
 
+def corrected_total_of(step: AnyRecorded, card: Sequence[AnyRecorded]) -> CorrectedTotal | None:
+    """Return the right total, if a step from `award_history` was recorded with a mistyped one."""
+    if not isinstance(step, RejudgedStep):
+        return None
+    return corrected_total(step.first_facts.verdict.points, step.stands_at, card)
+
+
 def _corrected_history_before(stands_at: int, card: Sequence[AnyRecorded]) -> list[AnyRecorded]:
     """Return a scorecard's events that sort before a position, with later corrections of them."""
     earlier_events: dict[int, AnyRecorded] = {}
@@ -111,11 +107,6 @@ def _typo_fix_giving_total(card: Sequence[AnyRecorded]) -> AnyRecorded | None:
 def _total(card: Sequence[AnyRecorded]) -> Points | None:
     scores = scores_from_histories([(card[0].stream, card)]) if card else {}
     return next((score.figure for score in scores.values()), None)
-
-
-def _moves_total(event: AnyRecorded, card: Sequence[AnyRecorded]) -> bool:
-    before = [r for r in card if r.position < event.position]
-    return _total(before) != _total([*before, event])
 
 
 def _events_giving_total(card: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
@@ -148,64 +139,6 @@ def _entered_on(recorded: AnyRecorded) -> date:
     return recorded.recorded_at.astimezone(VIETNAM).date()
 
 
-def verdict_to_record(
-    unit_case: UnitCase,
-    level: Level,
-    award: Award,
-    rules: Regulation | None = None,
-    higher: Level | None = None,
-) -> Verdict:
-    """Return the verdict on one award in the form that award events record.
-
-    A downgrade starts from the nominated award. If the result is below `level`, it starts from
-    `higher` instead, which defaults to the award from which the last step was judged.
-    """
-    requested_level, verdict = verdict_for(unit_case, level, award.nominated_for, rules)
-    if verdict.headline == "DOWNGRADED" and requested_level == level:
-        requested_level, verdict = verdict_for(
-            unit_case, level, higher or award.evaluated_level(level), rules
-        )
-    positions = {p for f in verdict.findings for p in f.positions}
-    positions.update(unit_case.facts.points_positions, unit_case.facts.party_positions)
-    return Verdict(
-        headline=verdict.headline,
-        requested=requested_level,
-        award=verdict.award,
-        merit=verdict.merit,
-        points=unit_case.facts.points,
-        layer=unit_case.layer,
-        positions=tuple(sorted(positions)),
-        regulation=verdict.regulation,
-    )
-
-
-def facts_after(
-    histories: Mapping[str, Sequence[AnyRecorded]], unit: str, day: date
-) -> list[AnyRecorded]:
-    """Return, in order, the events behind a unit's verdicts that happened after `day`."""
-    later_events: list[AnyRecorded] = []
-    for stream, history in histories.items():
-        affects_verdicts = STREAMS[kind_of(stream)].review_cause
-        if affects_verdicts and any(unit in units_of(event) for event in history):
-            later_events += (event for event in standing(history) if happened_after(event, day))
-    return sorted(later_events, key=lambda event: event.order)
-
-
-def case_without(
-    histories: Mapping[str, Sequence[AnyRecorded]],
-    award: Award,
-    on: date,
-    events: Sequence[AnyRecorded],
-) -> UnitCase:
-    """Return the case of an award's unit without some events, under the regulation of a day."""
-    excluded_positions = {event.position for event in events}
-    remaining = {**histories}
-    for stream in {event.stream for event in events}:
-        remaining[stream] = standing(histories[stream], excluded_positions)
-    known_facts = fold_known_facts(remaining, season=award.code(1), unit=award.code(2))
-    return build_unit_case(known_facts or NOTHING_KNOWN, on)
-
-
 @dataclass(frozen=True)
 class AwardGrounds:
     """The grounds of an award that a unit was nominated or proposed for, or that was decided."""
@@ -216,7 +149,7 @@ class AwardGrounds:
 
     @property
     def recorded_verdict(self) -> Verdict:
-        """The verdict that the step relied on."""
+        """The verdict of the step's own day."""
         verdict: Verdict = self.step.facts.verdict
         return verdict
 
@@ -243,21 +176,6 @@ class AwardGrounds:
         """The review flags on the step if it is a grant, including closed ones."""
         reviews = self.member.award.reviews
         return [flag for flag, _ in reviews if flag.facts.decided == self.step.position]
-
-    @property
-    def unflagged_event(self) -> AnyRecorded | None:
-        """The event that moved a grant's total without a flag, as loaded files did before 0.6.0."""
-        flags, card = self.flags, self.member.card_events
-        since = max(r.position for r in (self.step, *flags))
-        later = standing([r for r in card if r.position > since])
-        file_events = [r for r in later if isinstance(r.facts, _FROM_FILES) and not r.corrects]
-        file_events = [r for r in file_events if _moves_total(r, card)]
-        if not file_events or self.current_verdict is None:
-            return None
-        last_known = (
-            flags[-1].facts.after if flags else self.total_correction or self.recorded_verdict
-        )
-        return file_events[-1] if self.current_verdict.points != last_known.points else None
 
     @cached_property
     def is_unmet(self) -> bool:
@@ -287,10 +205,8 @@ class AwardGrounds:
 
     @property
     def total_correction(self) -> CorrectedTotal | None:
-        """The right total if the step relied on a mistyped one; otherwise None."""
-        return corrected_total(
-            self.recorded_verdict.points, self.step.stands_at, self.member.card_events
-        )
+        """The right total if the step was first recorded with a mistyped one; otherwise None."""
+        return corrected_total_of(self.step, self.member.card_events)
 
     @property
     def total_change_reason(self) -> AwardReason | None:

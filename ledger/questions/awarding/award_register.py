@@ -41,7 +41,6 @@ from ledger.projections.cluster_result import (
     NO_CLUSTER,
     ClusterResult,
     MemberResult,
-    cluster_histories,
     cluster_result,
     result_among,
 )
@@ -59,7 +58,7 @@ from ledger.questions.awarding.award_views import (
     ItemTold,
     QuotaTold,
 )
-from ledger.questions.awarding.downgrades import downgrade_slot_fault, without_double_downgrades
+from ledger.questions.awarding.downgrades import downgrade_slot_fault
 from ledger.questions.awarding.ended_nominations import (
     came_too_late,
     ended_by_event,
@@ -67,6 +66,7 @@ from ledger.questions.awarding.ended_nominations import (
     is_passed_over,
     was_nominated,
 )
+from ledger.questions.awarding.first_verdicts import rejudged_view
 from ledger.questions.awarding.place_views import ROUNDED_AWAY, why_ranked_too_low
 from ledger.questions.awarding.recorded_steps import step_codes_in, unrecorded_step_codes
 from ledger.questions.inspecting.papers import document_changes_in, document_fates
@@ -190,11 +190,6 @@ def _cluster_rows(
     result = listed_result(reckoning, season, cluster, regulation)
     placing = None
     rules = result.rules
-    if cluster:
-        units = {
-            unit: _lowered_once(reckoning, cluster, member) for unit, member in result.units.items()
-        }
-        result = replace(result, units=units)
     if (
         rules.awards
         and depends_on_cluster(rules)
@@ -209,18 +204,6 @@ def _cluster_rows(
         for level in rules.in_order(member.award.levels)
     )
     return quotas, awards
-
-
-def _lowered_once(reckoning: Reckoning, cluster: str, member: MemberResult) -> MemberResult:
-    """Return a member with its verdicts repaired, where an event wrongly downgraded it twice."""
-    if not (award := member.award).against:  # none of its events is marked as breaking the rules
-        return member
-    home = reckoning.state(Cluster, cluster)
-    members = season_members(home, reckoning.state(Season, member.season))
-    histories = partial(cluster_histories, reckoning, member.season, cluster, members)
-    return replace(
-        member, award=without_double_downgrades(award, home, histories, reckoning.regulations.by_id)
-    )
 
 
 def award_remarks(
@@ -478,6 +461,7 @@ def _with_grounds(row: AwardTold, member: MemberResult, case: AwardCase) -> Awar
         allowed=grounds.recorded_verdict.award,
         moved_by=grounds.total_change_reason,
         corrected=grounds.total_correction,
+        rejudged=tuple(filter(None, map(rejudged_view, steps))),
         verdict_then=replace(
             step_verdict,
             step=step,

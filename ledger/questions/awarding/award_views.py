@@ -1,7 +1,7 @@
 """The result models (`…Told`) of `award_register.py`: a season's quotas, awards and guidance.
 
 A unit's cluster nominates it for an award (`level`); the award is then proposed, and an authority
-decides on it. Each of these «steps» records a «verdict»: whether the regulation's conditions were
+decides on it. Each of these «steps» has a «verdict»: whether the regulation's conditions were
 met then. Points and facts can change afterwards, so an award shows both the values of its last step
 (`…_then`) and those at the «cut», the point in time of the query. A «contradiction» is a breach of
 a clause, `says` is a Vietnamese message, and «guidance» is the office's annual document that sets
@@ -19,6 +19,7 @@ from ledger.kernel.code_names import name_codes
 from ledger.kernel.values import DocumentRef, Points, Value, viet_day
 from ledger.questions.answer import Answer
 from ledger.questions.awarding.award_grounds import AwardReason, CorrectedTotal
+from ledger.questions.awarding.first_verdicts import RejudgedTold
 from ledger.questions.inspecting.papers import PaperFate
 from ledger.rulebook.awarding import (
     describe_unrecorded_steps,
@@ -79,8 +80,8 @@ class AwardTold:
 
     `decision` is the document of the last decision on it, also of one that refuses, defers or
     cancels it, and `decided_on` the day of that decision.
-    `points` are those of the cut, in force since `points_on`; `points_then` those that the last
-    nomination, proposal or decision went by, on its day `points_then_on`. `moved_by` is the event
+    `points` are those of the cut, in force since `points_on`; `points_then` the total at the last
+    nomination, proposal or decision, on its day `points_then_on`. `moved_by` is the event
     or correction that gave the present points, if they differ; `flagged` are those that ask for
     another look at a granted award. `papers` says what became of documents that acts on this award
     rest on. `granted_by`, `steps` and `beside` are what the regulation in force says of the award;
@@ -136,13 +137,15 @@ class AwardTold:
     passed_over: bool = False
     """Whether it is only nominated, and the council gave all its cluster's places to others."""
     corrected: CorrectedTotal | None = None
-    """Set if `points_then` were mistyped, and corrected in place after the last step."""
+    """Set if the last step was recorded with a mistyped total, since corrected to `points_then`."""
     dropped: str | None = None
     """Why a mere nomination has ended. It waits for nothing, and later facts are no fault of it."""
     remarks: tuple[str, ...] = ()
     """What no paper confirms of a proposal or grant, though it breaks no rule."""
     ended: str | None = None
     """Why an award with the status `PREPARED` is no longer nominated, if it once was."""
+    rejudged: tuple[RejudgedTold, ...] = ()
+    """The steps whose verdict by date is not the one first recorded, each with both."""
 
     @property
     def status_name(self) -> str:

@@ -7,10 +7,10 @@ For example, a unit was proposed with 905 points, and a later deduction left it 
 from dataclasses import dataclass
 from datetime import date
 
-from ledger.aggregates.award import Award
 from ledger.journal.journal import Cut
 from ledger.ledger import Ledger
-from ledger.projections.versions import FactVersions
+from ledger.projections.award_verdicts import counts_for
+from ledger.projections.cluster_result import award_by_date
 from ledger.questions.answer import Answer, EventTold, Moment, event_view
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.award_views import AwardTold
@@ -43,15 +43,15 @@ def changed_awards(
 ) -> ChangedAwards:
     """Return the awards whose unit's total has changed since their last step.
 
-    That step is the last nomination, proposal or decision; its event stores the total it relied
-    on. Nominations that have ended are left out. Raises Unknown if the season did not exist at the
+    That step is the last nomination, proposal or decision, with the total of its own
+    day. Nominations that have ended are left out. Raises Unknown if the season did not exist at the
     requested time.
     """
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     position = register.as_of.position
     rows = []
     for award in (award for award in register.awards if award.points_moved and not award.dropped):
-        state = ledger.state(Award, season, award.unit, until=Cut(position, valid_on))
+        state = award_by_date(ledger.reckoning(Cut(position, valid_on)), season, award.unit)
         act = ledger.journal.at(state.verdict_events(award.level)[-1].position)
         changes = whole_event_list(
             ledger,
@@ -61,15 +61,8 @@ def changed_awards(
             as_of=position,
             valid_on=valid_on,
         )
-        versions = FactVersions(
-            ledger.journal.events_at([e.position for e in changes.events]), ledger.journal
-        )
-        # A replayed copy of an event has a new position, so use the one at which it was typed.
-        # `stands_at` is the act's place in business order, which a correction does not move.
-        entered_at = {
-            current: versions.last_typed_version(event).position
-            for current, event in versions.events.items()
-        }
-        since = tuple(e for e in changes.events if entered_at[e.position] > act.stands_at)
+        events = ledger.journal.events_at([change.position for change in changes.events])
+        later = {event.position for event in events if not counts_for(act, event)}
+        since = tuple(change for change in changes.events if change.position in later)
         rows.append(ChangedAward(award=award, act=event_view(act), changes=since))
     return ChangedAwards(as_of=register.as_of, valid_on=valid_on, season=season, awards=tuple(rows))

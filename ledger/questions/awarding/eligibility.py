@@ -23,7 +23,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.values import Points, Value, viet_day
 from ledger.ledger import AsOf, Ledger
-from ledger.projections.cluster_result import result_of_units_cluster
+from ledger.projections.cluster_result import award_by_date, result_of_units_cluster
 from ledger.projections.eligibility import (
     KnownFacts,
     UnitCase,
@@ -665,7 +665,7 @@ def _nomination_downgrade(
     downgrades = {award_code: v for award_code, v in unit_verdicts if v.headline == "DOWNGRADED"}
     if not downgrades:
         return None
-    first = ledger.state(Award, *season_and_unit, until=cut).nominated_for
+    first = award_by_date(ledger.reckoning(cut), *season_and_unit).nominated_for
     verdict = downgrades.get(first) if first else None
     if first is None or verdict is None or verdict.award is None:
         return None

@@ -25,6 +25,7 @@ from ledger.aggregates.award import (
 from ledger.english.phrases import phrase
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.cluster_result import ClusterResult, MemberResult
+from ledger.projections.day_order import is_before
 from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.place_views import why_ranked_too_low
 from ledger.rulebook.placing import Placing, depends_on_cluster
@@ -136,7 +137,7 @@ def _ending(
 def _awards_pursued_since(nomination: AnyRecorded, award: Award, rules: Regulation) -> set[Level]:
     """Return the awards competing with a nomination that a unit was since proposed for or got."""
     level = nomination.facts.level
-    later_levels = {r.facts.level for r in award.verdict_events() if r.order > nomination.order}
+    later_levels = {r.facts.level for r in award.verdict_events() if is_before(nomination, r)}
     # A title competes only with itself; all other awards compete with each other.
     competing = later_levels & {level} if level in rules.titles else later_levels - {*rules.titles}
     return {code for code in competing if award.stages(code) - {"NOMINATED"}}
@@ -196,8 +197,7 @@ def is_passed_over(
 def came_too_late(award: Award, level: Level, units: ClusterResult, number: int) -> bool:
     """Return whether a unit was nominated after others were proposed or granted for all slots.
 
-    The nomination must also be recorded after them, since its date may be only the day of
-    entry.
+    A nomination without a given day must also be recorded after them.
     """
     nomination = award.verdict_events(level)[-1]
     awards_in_quota = (
@@ -206,7 +206,7 @@ def came_too_late(award: Award, level: Level, units: ClusterResult, number: int)
 
     def is_earlier_choice(step: AnyRecorded) -> bool:
         is_nomination = type(step.facts) is AwardNominated
-        return not is_nomination and step.on <= nomination.on and step.order < nomination.order
+        return not is_nomination and step.on <= nomination.on and is_before(step, nomination)
 
     rivals = (rival for rival in awards_in_quota if rival.stream != award.stream)
     return number <= sum(

@@ -9,14 +9,16 @@ from dataclasses import dataclass
 from datetime import date
 from typing import cast
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.grade import GradeByRules, GradeDecided, UnitGrade, grade_stream
 from ledger.aggregates.party_rating import PartyRating
 from ledger.journal.journal import Cut
+from ledger.kernel.events import standing
 from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
+from ledger.projections.award_verdicts import counts_on
 from ledger.projections.cluster_result import UNIT_AGGREGATES
 from ledger.questions.answer import Moment
-from ledger.questions.awarding.award_grounds import facts_after
 from ledger.questions.awarding.placing import placing_of
 from ledger.questions.scoring.standings import standings
 
@@ -72,7 +74,10 @@ def cluster_grades(
             [kind.stream_id(season, u) for u in units for kind in UNIT_AGGREGATES]
         )
         histories |= reckoning.below(PartyRating.stream_prefix(season))
-        later = [r for unit in units for r in facts_after(histories, unit, decided_on)]
+        grounds = (standing(past) for stream, past in histories.items() if not Award.owns(stream))
+        later = [
+            event for events in grounds for event in events if not counts_on(decided_on, event)
+        ]
     placing = placing_of(ledger, season, cluster, cut, later)
     decisions = decided_grades(ledger, season, units, cut)
     names = {grade.code: grade.name for grade in rules.grades}

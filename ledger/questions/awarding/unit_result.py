@@ -33,7 +33,6 @@ from ledger.projections.cluster_result import NO_CLUSTER, result_among, result_o
 from ledger.projections.rosters import MemberPlace, departures, streams_relevant_to
 from ledger.questions.answer import Answer, CutTold, Moment
 from ledger.questions.awarding.award_register import award_remarks
-from ledger.questions.awarding.downgrades import unconfirmed_downgrade
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import GroundConflict, conflicts_in
 from ledger.questions.awarding.obstacles import Contender, Obstacle
@@ -379,7 +378,7 @@ class _ResultExplainer:
             *contender.result.limited_awards,
         )
         is_contested = held_level in contested_levels
-        if is_contested and not unconfirmed_downgrade(contender.result, self.unit, held_level):
+        if is_contested and not contender.result.unconfirmed_downgrade(self.unit, held_level):
             return contender.obstacles(held_level)
         return contender.unmet_conditions(held_level, _BLOCKING_EFFECTS)
 

@@ -12,7 +12,7 @@ from datetime import date, timedelta
 from operator import attrgetter
 from typing import NamedTuple
 
-from ledger.aggregates.award import Award, AwardCancelled, AwardDecided
+from ledger.aggregates.award import AwardCancelled, AwardDecided
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.grade import UnitGrade
 from ledger.aggregates.party_rating import PartyRating
@@ -21,6 +21,7 @@ from ledger.aggregates.season import Season
 from ledger.journal.journal import Cut
 from ledger.kernel.values import SCALE, VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import award_by_date
 from ledger.projections.rosters import season_members
 from ledger.questions.answer import Answer, Moment, cut_view, documents_of
 from ledger.questions.organising.lineage import unit_lineage
@@ -227,7 +228,7 @@ def _grades(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearRe
 
 def _awards(ledger: Ledger, season: str, unit: str, cut: Cut) -> Iterator[YearResult]:
     """Yield the awards that a unit was granted in a season, also those cancelled since."""
-    award = ledger.state(Award, season, unit, until=cut)
+    award = award_by_date(ledger.reckoning(cut), season, unit)
     for index, recorded in enumerate(award.past):
         if not isinstance(facts := recorded.facts, AwardDecided) or facts.outcome != "GRANTED":
             continue

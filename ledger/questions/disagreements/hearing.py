@@ -64,14 +64,14 @@ from ledger.kernel.values import DocumentRef
 from ledger.projections.versions import carried_from
 from ledger.questions.answer import documents_of
 from ledger.questions.disagreements.ending import PROCEDURAL_EVENTS
-from ledger.questions.working_year.dossier import DossierSources, dossier, regulations_in
+from ledger.questions.working_year.dossier import EventSource, dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import rest_of
 
 ReadHistories = Callable[[Sequence[str]], Histories]
-ReaderAt = Callable[[Cut], DossierSources]
+ReaderAt = Callable[[Cut], EventSource]
 """Returns a reader of the journal as of a point in time."""
 
 _OLD_BODY_NAMES = re.compile("(UBND|Hội đồng TĐKT) quận")

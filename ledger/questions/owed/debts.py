@@ -22,6 +22,7 @@ from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
+from ledger.projections.cluster_result import award_by_date
 from ledger.projections.rosters import clusters_by_unit, rosters, streams_relevant_to
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.owed.debt_types import Debt, OwedAct
@@ -61,7 +62,9 @@ def _cluster_debts(
     units = [unit for unit in known_units if cluster_of.get(unit) == cluster]
     open_debts: list[Debt] = []
     for stream, history in reckoning.histories([Award.stream_id(season, u) for u in units]).items():
-        open_debts += award_debts(leaders, Award.folded(stream, history))
+        if history:
+            award = award_by_date(reckoning, season, Award.part(stream, "unit"))
+            open_debts += award_debts(leaders, award)
     is_ranking_disputed = False
     prefix = Dispute.stream_prefix(season)
     dispute_streams = (

@@ -23,6 +23,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded, successors
 from ledger.projections.cluster_result import ClusterResult, cluster_result
+from ledger.projections.day_order import is_before
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.moved_places import LostPlace, award_due_instead, lost_places
 from ledger.questions.disagreements.remedies import grantor_of, nomination_act
@@ -75,8 +76,8 @@ def decision_overruled_by(complaint: Complaint, award: Award) -> OverruledDecisi
         isinstance(contested_event.facts, AwardDecided)
         and contested_event.facts.outcome == "GRANTED"
     )
-    later_events = [event for event in award.past if event.order > contested_event.order]
-    after_ruling = [event.facts for event in later_events if event.order > ruling.order]
+    later_events = [event for event in award.past if is_before(contested_event, event)]
+    after_ruling = [event.facts for event in later_events if is_before(ruling, event)]
     later_types = {type(event.facts) for event in later_events if event.facts.level == level}
     is_cancelled = AwardCancelled in later_types
     # A cancellation alone does not carry out an amendment: a new decision must follow it.

@@ -27,9 +27,10 @@ from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import award_by_date
 from ledger.projections.eligibility import load_known_facts
 from ledger.questions.answer import Moment
-from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
+from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total_of
 from ledger.questions.awarding.award_views import AwardStatus
 from ledger.questions.awarding.eligibility import Eligibility, eligibilities_at
 from ledger.questions.organising.clauses import rules_for_wording
@@ -114,7 +115,6 @@ def card_page(
     """Return a scorecard with its related records. Raises `Unknown` if it did not exist yet."""
     reading = load_card(ledger, season, unit, as_of, valid_on, whole=True)
     season_stream = Season.stream_id(season)
-    award_stream = Award.stream_id(season, unit)
     until = Cut(reading.cut.position)
     around = ledger.cache.cached_result(
         ("around cards", season),
@@ -124,11 +124,6 @@ def card_page(
             ReprimandBatch.stream_prefix(season),
             until=until,
         ),
-        at=until.position,
-    )
-    awards = ledger.cache.cached_result(
-        award_stream,
-        lambda: ledger.journal.histories([award_stream], until)[award_stream],
         at=until.position,
     )
     papers, disagreements = ledger.cache.cached_result(
@@ -142,7 +137,7 @@ def card_page(
     )
     year = Season.folded(season_stream, around.get(season_stream, ()))
     rules = ledger.regulations.for_season(year, valid_on or ledger.today())
-    award = Award.folded(award_stream, [r for r in awards if reading.cut.keeps(r)])
+    award = award_by_date(ledger.reckoning(reading.cut), season, unit)
     view = build_explanation(ledger, reading, season, unit, valid_on=valid_on, around=around)
     return CardPage(
         charges=charges_of(ledger, season, unit, reading.cut) if rules.tariffs else None,
@@ -190,11 +185,10 @@ def awards_on_card(
     ledger: Ledger, season: str, unit: str, *, as_of: Moment = None, valid_on: date | None = None
 ) -> tuple[AwardOnCard, ...]:
     """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
-    stream = Award.stream_id(season, unit)
-    card = Scorecard.stream_id(season, unit)
-    histories, _, _ = ledger.histories([stream, card], as_of, valid_on)
+    cut, _ = ledger.cut(as_of, valid_on)
+    reckoning, card = ledger.reckoning(cut), Scorecard.stream_id(season, unit)
     rules = rules_for_wording(ledger, season, valid_on)
-    return _awards(Award.folded(stream, histories[stream]), rules, histories[card])
+    return _awards(award_by_date(reckoning, season, unit), rules, reckoning.histories([card])[card])
 
 
 def _disagreements(
@@ -226,13 +220,13 @@ def _awards(
 ) -> tuple[AwardOnCard, ...]:
     """Return a unit's awards by level, each with the last step that its status comes from."""
     by_level: dict[str, AwardOnCard] = {}
-    closed_flags = award.closed_flags
+    open_flags = [flag for flag, closed_by in award.reviews if not closed_by]
     for recorded in award.past:
         facts, position, on = recorded.facts, recorded.position, recorded.on
         level, status = facts.level, cast("AwardStatus", award.status(facts.level))
         if status != "PREPARED" and type(facts) is _STEP_TO.get(status, AwardDecided):
             points = recorded.facts.verdict.points
-            correction = corrected_total(points, recorded.stands_at, card)
+            correction = corrected_total_of(recorded, card)
             by_level[level] = AwardOnCard(
                 level=level,
                 status=status,
@@ -241,11 +235,7 @@ def _awards(
                 points=points,
                 corrected=correction,
             )
-        elif (
-            level in by_level
-            and isinstance(facts, AwardReviewFlagged)
-            and position not in closed_flags
-        ):
+        elif level in by_level and isinstance(facts, AwardReviewFlagged) and recorded in open_flags:
             by_level[level] = replace(
                 by_level[level], flagged=position, why=facts.describe_change()
             )

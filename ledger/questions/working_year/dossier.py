@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache, cached_property, lru_cache
-from typing import Any, NamedTuple, Protocol, cast
+from typing import Any, NamedTuple, cast
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
@@ -44,11 +44,18 @@ from ledger.aggregates.year import ClusterYear
 from ledger.journal.journal import Cut, Journal
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
-from ledger.kernel.events import AnyRecorded, Event, Recorded, standing, voided
+from ledger.kernel.events import AnyRecorded, Event, Histories, Recorded, standing, voided
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import VIETNAM
-from ledger.projections.cluster_result import ClusterResult, result_from_histories
+from ledger.projections.award_verdicts import AwardJudge
+from ledger.projections.cluster_result import (
+    ClusterRanking,
+    ClusterResult,
+    EventSource,
+    award_by_date,
+    result_from_histories,
+)
 from ledger.projections.rosters import (
     MemberPlace,
     season_members,
@@ -75,18 +82,6 @@ _DUE_DATE_PREFIXES = (
 
 ByClass = dict[str, dict[type, list[Any]]]
 """Events by stream and by the class of their facts."""
-
-
-class DossierSources(Protocol):
-    """What a dossier is read from: stream ids by prefix, and the events of streams, up to a cut."""
-
-    def streams(self, prefix: str) -> Sequence[str]:
-        """Return the ids of streams that begin with a prefix, in order."""
-        ...
-
-    def histories(self, streams: Sequence[str]) -> Mapping[str, Sequence[AnyRecorded]]:
-        """Return the events of streams by stream."""
-        ...
 
 
 class JournalUpToCut(NamedTuple):
@@ -165,6 +160,8 @@ class Dossier:
     """The day on which the council's first event was recorded."""
     with_errors: Mapping[str, Sequence[AnyRecorded]] = field(default_factory=dict)
     """The whole histories of the streams that have void events."""
+    awards: Mapping[str, Award] = field(default_factory=dict)
+    """The members' awards by unit, judged by date; `streams` has them as they are stored."""
     count_faults: Sequence[CountFault] = ()
     """The council's wrong head counts in the whole season; only `cluster_dossier` sets this."""
 
@@ -197,8 +194,9 @@ class Dossier:
     @cached_property
     def result(self) -> ClusterResult:
         """Return the members' ranking and awards, as the regulation gives them."""
+        by_date = {award.stream: award.past for award in self.awards.values()}
         return result_from_histories(
-            self.code, self.cluster.code(1), self.members, self.rules, self.streams
+            self.code, self.cluster.code(1), self.members, self.rules, {**self.streams, **by_date}
         )
 
     def clause_requiring(self, *topics: str) -> str | None:
@@ -386,7 +384,7 @@ def _group_by_class(history: Sequence[AnyRecorded]) -> dict[type, list[Any]]:
 
 
 def dossier(
-    sources: DossierSources,
+    sources: EventSource,
     season: str,
     cluster: str,
     on: date,
@@ -450,6 +448,11 @@ def dossier(
         other_clusters_events=valid_elsewhere,
         void=frozenset().union(*mistaken),
         with_errors={stream: history for stream, history in by_stream.items() if voided(history)},
+        awards={
+            unit: _award_by_date(sources, season, unit, by_stream, regulations)
+            for unit, _ in members
+            if by_stream.get(Award.stream_id(season, unit))
+        },
         by_class={} if by_class is None else by_class,
         regulation_by_id=regulations.by_id,
         successors=regulations.successors(issued_regulations, season_state.council),
@@ -458,8 +461,18 @@ def dossier(
     )
 
 
+def _award_by_date(
+    sources: EventSource, season: str, unit: str, histories: Histories, regulations: Regulations
+) -> Award:
+    if isinstance(sources, _ClusterSources):  # share the result with the other queries
+        return award_by_date(sources.reckoning, season, unit)
+    ranking = ClusterRanking(sources, season, unit, {**histories})
+    history = AwardJudge(season, unit, histories, ranking, regulations.by_id).history()
+    return Award.folded(Award.stream_id(season, unit), history)
+
+
 def _other_clusters_if_dissolved(
-    sources: DossierSources, season: Season, cluster: Cluster
+    sources: EventSource, season: Season, cluster: Cluster
 ) -> list[str]:
     """Return the other clusters' streams, which show where a dissolved cluster's units went."""
     if cluster.to_day is None or cluster.to_day >= _day(season.ends_on):
@@ -469,7 +482,7 @@ def _other_clusters_if_dissolved(
 
 
 def _issued_regulation_histories(
-    sources: DossierSources, season: Season
+    sources: EventSource, season: Season
 ) -> Mapping[str, Sequence[AnyRecorded]]:
     """Read the regulations that offices issued, unless the season adopted only built-in ones."""
     if all(adoption.regulation in SHIPPED for adoption in season.regulations):
@@ -478,7 +491,7 @@ def _issued_regulation_histories(
 
 
 def _related_streams(
-    sources: DossierSources,
+    sources: EventSource,
     year: Season,
     cluster: str,
     members: Sequence[MemberPlace],
@@ -553,7 +566,7 @@ class _ClusterSources(NamedTuple):
         return dict.fromkeys(streams, ()) | self.reckoning.histories(own_streams)
 
 
-def regulations_in(sources: DossierSources) -> Regulations:
+def regulations_in(sources: EventSource) -> Regulations:
     """Return a look-up of regulations by id, for those who have sources but no ledger."""
     return Regulations(cast("Journal", sources))  # finding by id needs only `histories`
 
@@ -574,7 +587,7 @@ def _main_sitting(of_kind: Sequence[Sitting]) -> Sitting | None:
     return max(of_kind, key=lambda s: s.date_event.stands_at if s.date_event else 0, default=None)
 
 
-def _moved_on(sources: DossierSources, year: Season, cluster: str) -> frozenset[str]:
+def _moved_on(sources: EventSource, year: Season, cluster: str) -> frozenset[str]:
     """Return the units that left `cluster` for another cluster during the season."""
     histories = sources.histories(sources.streams(Cluster.stream_prefix()))
     clusters = (Cluster.folded(stream, history) for stream, history in histories.items())

@@ -19,6 +19,7 @@ from typing import Any, get_args
 
 from psycopg import Connection
 
+from ledger.aggregates.award import Award
 from ledger.aggregates.award.procedure import FileState
 from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
 from ledger.aggregates.party_rating import PartyRating
@@ -29,6 +30,8 @@ from ledger.kernel.code_names import names_of
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.terms import Layer
 from ledger.ledger import Ledger
+from ledger.projections.awards import AWARD, AwardDraft
+from ledger.projections.cluster_result import award_history
 from ledger.projections.eligibility import (
     KnownFacts,
     build_unit_case,
@@ -36,6 +39,7 @@ from ledger.projections.eligibility import (
     unit_eligibility_streams,
 )
 from ledger.projections.past import TableSnapshot
+from ledger.projections.projection import rows_in_memory
 from ledger.questions.awarding.award_register import register_row
 from ledger.questions.awarding.award_views import LAPSED, MENDED, NO_LONGER_NOMINATED, AwardStatus
 from ledger.questions.awarding.ground_conflicts import ConflictCode, ground_conflicts
@@ -246,10 +250,21 @@ def _add_progress(
         row["faults"] = "; ".join(fault.code for fault in faults) or None
         row["faults_says"] = ". ".join(fault.says for fault in faults) or None
         row["not_recorded"] = "; ".join(award.unrecorded_steps if award else ()) or None
-        if award and award.verdict_then and row["contradicts"]:  # unless it was lowered twice
-            row["contradicts"] = award.verdict_then.against_rules
+        if award:
+            row.update(_columns_by_date(reckoning, row))
         row["waiting"] = not drop_reason and row["status"] not in _NOT_WAITING
         row["document_number"] = document_number(row["document"])
+
+
+def _columns_by_date(reckoning: Reckoning, row: RawRow) -> dict[str, Any]:
+    """Return an award's columns by date, if that differs from the order in which it was typed."""
+    season, unit, level = row["season"], row["unit"], row["level"]
+    stream = Award.stream_id(season, unit)
+    history = award_history(reckoning, season, unit)
+    if history == reckoning.histories([stream])[stream]:
+        return {}
+    values = rows_in_memory(AwardDraft, stream, history)[AWARD.name][season, unit, level]
+    return dict(zip(AWARD.names[AWARD.key : -1], values, strict=False))
 
 
 def _headline(rules: Regulation, code: str) -> str:

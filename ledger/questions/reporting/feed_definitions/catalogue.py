@@ -34,7 +34,7 @@ VERSIONS = {
     "standings": 2,
     "eligibility": 2,
     "disagreements": 1,
-    "awards": 2,
+    "awards": 3,
     "units": 1,
     "clusters": 1,
     "criteria": 1,

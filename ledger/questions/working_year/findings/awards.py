@@ -1,9 +1,9 @@
 """Findings on awards: against the rules, based on changed facts, missing steps, over quota.
 
-For steps and quotas the events of each award are checked in order. A finding begins with the
+For steps and quotas the events of each award are checked by day. A finding begins with the
 event that breaks a rule, and is cured by the event after which the rule is met (R-25, R-26).
 
-A "verdict" is the computed eligibility stored with a nomination, proposal or decision. A
+A "verdict" is the unit's eligibility on the day of a nomination, proposal or decision. A
 "flag" marks a granted award for review. A "place" is one slot of an award's quota, given by
 rank. To "lower" a unit is to allow it only a lower award than its points would earn.
 
@@ -13,6 +13,8 @@ cluster in one season, whose `code` is the season's. A `level` is an award's cod
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from heapq import merge
+from itertools import dropwhile
 from typing import NamedTuple
 
 from ledger.aggregates.award import (
@@ -20,12 +22,9 @@ from ledger.aggregates.award import (
     AwardCancelled,
     AwardDecided,
     AwardNominated,
-    AwardProposed,
     AwardReviewFlagged,
     Level,
-    contradicts,
 )
-from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.award.wording import recorded_names
 from ledger.aggregates.guidance import Guidance, QuotaTieDecided
 from ledger.aggregates.scorecard import Scorecard
@@ -33,19 +32,15 @@ from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, join_messages, prefer_english
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
-from ledger.questions.awarding.award_grounds import (
-    AwardGrounds,
-    case_without,
-    facts_after,
-    verdict_to_record,
-)
+from ledger.projections.day_order import day_keys, in_day_order, is_before
 from ledger.questions.awarding.award_register import case_of_award
-from ledger.questions.awarding.downgrades import downgrade_slot_fault, without_double_downgrades
+from ledger.questions.awarding.downgrades import downgrade_slot_fault
 from ledger.questions.awarding.ended_nominations import (
     EndedNominations,
     ended_nominations,
     was_nominated,
 )
+from ledger.questions.awarding.first_verdicts import late_entries, with_first_verdict
 from ledger.questions.awarding.place_views import why_ranked_too_low
 from ledger.questions.awarding.recorded_steps import step_codes_in, unrecorded_step_codes
 from ledger.questions.quotations import quote_event, quote_verdict, translate_award_name
@@ -80,38 +75,29 @@ class _Gap(NamedTuple):
 
 def awards(dossier: Dossier) -> Iterator[Finding]:
     """Yield findings on awards against the rules, and on grants flagged for review (R-26, R-27)."""
-    steps: list[AnyRecorded] = [
-        *dossier.events_of(AwardNominated, "award"),
-        *dossier.events_of(AwardProposed, "award"),
-        *dossier.events_of(AwardDecided, "award"),
-    ]
-    for recorded in steps:
-        if recorded.facts.against_rules:
-            void = describe_voided_grounds(
-                position
-                for position in recorded.facts.verdict.positions
-                if position in dossier.void
-            )
+    for unit, award in dossier.awards.items():
+        for step in (step for step in award.verdict_events() if step.facts.against_rules):
+            grounds = step.facts.verdict.positions
+            void = describe_voided_grounds(p for p in grounds if p in dossier.void)
+            says = phrase("{step}{void}", step=_against_rules(step), void=void)
             yield Finding(
                 code="AGAINST_RULES",
-                clause=clause_of(recorded, dossier.rules) or clause_about("award.conditions"),
-                rule="R-26", says=phrase("{step}{void}", step=_against_rules(recorded), void=void),
-                unit=Award.part(recorded.stream, "unit"),
-                positions=(recorded.position, *recorded.facts.verdict.positions),
-                arose_on=recorded.on, **cure_fields(_cancellations(dossier, recorded)),
+                clause=clause_of(step, dossier.rules) or clause_about("award.conditions"),
+                rule="R-26", says=with_first_verdict(says, step), unit=unit,
+                positions=tuple(dict.fromkeys((step.position, *grounds, *late_entries(step)))),
+                arose_on=step.on, **cure_fields(_cancellations(award, step)),
             )  # fmt: skip
-    flagged_in = dict.fromkeys(r.stream for r in dossier.events_of(AwardReviewFlagged, "award"))
-    states = (Award.folded(stream, dossier.streams[stream]) for stream in flagged_in)
-    for flag, closed_by in (review for award in states for review in award.reviews):
-        cures = filter(None, (closed_by, *_cancellations(dossier, flag)))
-        yield Finding(
-            code="MOVED_AFTER_AWARD",
-            clause=clause_of(flag, dossier.rules) or clause_about("award.decide"),
-            rule="R-27", says=_describe_review_flag(flag.facts),
-            unit=Award.part(flag.stream, "unit"),
-            positions=(flag.facts.decided, flag.facts.because_of, flag.position),
-            arose_on=flag.on, **cure_fields(cures),
-        )  # fmt: skip
+        for flag, closed_by in award.reviews:
+            if flag.facts.level not in award.decisions:  # raised by hand, on a grant since voided
+                continue
+            cures = filter(None, (closed_by, *_cancellations(award, flag)))
+            positions = flag.facts.decided, flag.facts.because_of, flag.position
+            yield Finding(
+                code="MOVED_AFTER_AWARD",
+                clause=clause_of(flag, dossier.rules) or clause_about("award.decide"),
+                rule="R-27", says=_describe_review_flag(flag.facts), unit=unit,
+                positions=tuple(dict.fromkeys(positions)), arose_on=flag.on, **cure_fields(cures),
+            )  # fmt: skip
 
 
 def _against_rules(step: AnyRecorded) -> str:
@@ -133,123 +119,12 @@ def _describe_review_flag(flag: AwardReviewFlagged) -> str:
     )
 
 
-def rejudge_by_event_day(dossier: Dossier, findings: Iterable[Finding]) -> Iterator[Finding]:
-    """Yield the findings, rejudging AGAINST_RULES ones by the facts of the event's own day.
-
-    Older releases stored verdicts that counted later facts. If only those speak against an
-    event, its finding is dropped or, for a decision, becomes MOVED_AFTER_AWARD (to be reviewed).
-    A finding is also dropped if its only cause is that the unit was lowered twice.
-    """
-    for finding in findings:
-        if finding.code != "AGAINST_RULES" or not finding.unit:
-            yield finding
-            continue
-        stream = Award.stream_id(dossier.code, finding.unit)
-        step = next(r for r in dossier.streams[stream] if r.position == finding.positions[0])
-        if is_lowered_twice(dossier, step):
-            continue
-        dated_later = facts_after(dossier.streams, finding.unit, step.on) if step.dated else []
-        wrongly_counted = [event for event in dated_later if event.order < step.order]
-        if not wrongly_counted:
-            yield finding
-            continue
-        facts = step.facts
-        rejudged_facts = _rejudged_without(dossier, step, wrongly_counted)
-        # A position that a wrongly counted event now occupies is void only through a correction.
-        grounds = {*finding.positions} - {event.stands_at for event in wrongly_counted}
-        if rejudged_facts.against_rules or dossier.void & grounds:  # or a ground was voided
-            yield finding
-        elif type(facts) is AwardDecided:
-            says = phrase(  # the verdict on the day of the grant, and the one by later events
-                "{unit}, {award}: khi tặng ngày {day} {then}; theo việc xảy ra sau đó thì {now}",
-                unit=finding.unit,
-                award=translate_award_name(facts.display_names.award(facts.level)), day=step.on,
-                then=quote_verdict(rejudged_facts.verdict, facts.display_names),
-                now=quote_verdict(facts.verdict, facts.display_names),
-            )  # fmt: skip
-            yield replace(
-                finding, code="MOVED_AFTER_AWARD", rule=finding.rule and "R-27", says=says
-            )
-
-
-def _rejudged_without(
-    dossier: Dossier, step: AnyRecorded, excluded: Sequence[AnyRecorded]
-) -> AwardNominated | AwardProposed | AwardDecided:
-    """Return a step's payload with the verdict it would have had without the `excluded` events."""
-    before_step = {
-        stream: [event for event in history if event.order < step.order]
-        for stream, history in dossier.streams.items()
-    }
-    award = Award.folded(step.stream, before_step[step.stream])
-    facts: AwardNominated | AwardProposed | AwardDecided = step.facts
-    regulation_id = step.facts.verdict.regulation
-    rules = dossier.regulation_by_id(regulation_id) if regulation_id else dossier.rules
-    case = case_without(before_step, award, step.on, excluded)
-    verdict = verdict_to_record(case, facts.level, award, rules)
-    return facts.model_copy(
-        update={"verdict": verdict, "contradicts": contradicts(facts.level, verdict, rules)}
-    )
-
-
-def is_lowered_twice(dossier: Dossier, step: AnyRecorded) -> bool:
-    """Return whether a stored step is against the rules only by a second lowering."""
-    steps = _lowered_once(dossier, step.stream).verdict_events()
-    return any(r.position == step.position and not r.facts.against_rules for r in steps)
-
-
-def _lowered_once(dossier: Dossier, stream: str) -> Award:
-    award = Award.folded(stream, dossier.streams[stream])
-    return without_double_downgrades(
-        award, dossier.cluster, lambda: dossier.streams, dossier.regulation_by_id
-    )
-
-
-def unflagged_grants(dossier: Dossier) -> Iterator[Finding]:
-    """Yield findings on granted awards whose total changed without a review flag (R-27)."""
-    for unit, history in _awards(dossier).items():
-        decisions = {r.facts.level: r for r in history if isinstance(r.facts, AwardDecided)}
-        card = dossier.streams.get(Scorecard.stream_id(dossier.code, unit), ())
-        for level, grant in decisions.items():
-            is_card_untouched_since = not card or card[-1].position < grant.position
-            if grant.facts.outcome != "GRANTED" or is_card_untouched_since:
-                continue
-            grounds = AwardGrounds(dossier.result.units[unit], grant)
-            cause = grounds.unflagged_event  # the event that changed the total
-            if cause is None:
-                continue
-            now = grounds.current_verdict
-            if now is None:  # the regulation no longer has the award
-                continue
-            if not (
-                grounds.flags or needs_review(level, grounds.recorded_verdict, now, dossier.rules)
-            ):
-                continue
-            with_voided = (event.facts for event in dossier.with_errors.get(grant.stream, ()))
-            if any(
-                type(facts) is AwardReviewFlagged and facts.after.points == now.points
-                for facts in with_voided
-            ):
-                continue  # it had its flag, which was declared an error
-            cancellations = [*_cancellations(dossier, grant)]
-            if cancellations and cancellations[0].position < cause.position:
-                continue
-            yield Finding(
-                code="MOVED_AFTER_AWARD", clause=clause_about("award.decide"), rule="R-27",
-                says=phrase(
-                    "{unit}, {award}: được tặng khi có {then} điểm, nay là {now} điểm; "
-                    "chưa đánh dấu xem xét lại",
-                    unit=unit, award=translate_award_name(grant.facts.display_names.award(level)),
-                    then=grounds.recorded_verdict.points, now=now.points,
-                ),
-                unit=unit, positions=(grant.position, cause.position),
-                arose_on=max(grant.on, cause.on), **cure_fields(cancellations),
-            )  # fmt: skip
-
-
-def _cancellations(dossier: Dossier, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
+def _cancellations(award: Award, recorded: AnyRecorded) -> Iterator[AnyRecorded]:
+    """Yield the cancellations of an award that follow one of its events."""
+    since = dropwhile(lambda event: event is not recorded, award.past)
     return (
-        event for event in dossier.events_of(AwardCancelled, recorded.stream)
-        if event.position > recorded.position and event.facts.level == recorded.facts.level
+        event for event in since
+        if type(event.facts) is AwardCancelled and event.facts.level == recorded.facts.level
     )  # fmt: skip
 
 
@@ -262,8 +137,7 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
     guidance = guidance_of(dossier)
     histories = _awards(dossier)
     firsts: dict[str, AnyRecorded] = {}
-    events = (event for history in histories.values() for event in history)
-    for event in sorted(events, key=lambda event: event.order):
+    for event in _merged_by_day(histories):
         for step in step_codes_in([event]):
             firsts.setdefault(step, event)
 
@@ -274,7 +148,7 @@ def steps_left_out(dossier: Dossier) -> Iterator[Finding]:
         cluster_steps = frozenset(
             step
             for step, event in firsts.items()
-            if not cure or (event.order < cure.order and event.act != cure.act)  # act: its command
+            if not cure or (is_before(event, cure) and event.act != cure.act)  # act: its command
         )
         # A step that no unit has on record may have been taken; it is not held against this one.
         excused_steps = unrecorded_step_codes(
@@ -349,8 +223,7 @@ def _exceeded_quotas(
     states = {unit: Award(stream=Award.stream_id(dossier.code, unit)) for unit in histories}
     exceeded_since: dict[Level, AnyRecorded] = {}
     last_excess: dict[Level, str] = {}
-    events = (event for history in histories.values() for event in history)
-    for event in sorted(events, key=lambda event: event.order):
+    for event in _merged_by_day(histories):
         unit = Award.part(event.stream, "unit")
         states[unit] = states[unit].after(event)
         for level, quota in quotas.items():
@@ -401,12 +274,7 @@ def _without_slot(
     dossier: Dossier, placing: Placing | None, dropped_awards: EndedNominations
 ) -> Iterator[Finding]:
     """Yield findings on awards that a unit is up for, though its rank now gives it no slot."""
-    histories = _awards(dossier)
-    states = {
-        unit: _lowered_once(dossier, Award.stream_id(dossier.code, unit)) for unit in histories
-    }
-    for unit, history in histories.items():
-        state = states[unit]
+    for unit, state in dossier.awards.items():
         for award in (award for award in dossier.rules.awards if state.stages(award.code)):
             if (unit, award.code) in dropped_awards:
                 continue
@@ -415,7 +283,7 @@ def _without_slot(
                 state, award.code, dossier.rules, lambda: dossier.result
             )
             if says:
-                since = next(r for r in history if r.facts.level == award.code)
+                since = next(r for r in state.past if r.facts.level == award.code)
                 outside = Contradiction("OUTSIDE_PLACES", award.clause, says)
                 yield _finding(unit, award.name, outside, since, None)
 
@@ -423,11 +291,11 @@ def _without_slot(
 def unequal_ties(dossier: Dossier) -> Iterator[Finding]:
     """Yield findings where the council broke a tie between unequal units (B.III.2, R-25)."""
     cluster = dossier.cluster.code(1)
-    decisions = [
+    decisions = in_day_order(
         decision
         for decision in dossier.events_of(QuotaTieDecided, "guidance")
         if decision.facts.cluster == cluster
-    ]
+    )
     for count, recorded in enumerate(decisions, start=1):
         cards = {unit: _card_before(dossier, unit, recorded) for unit in recorded.facts.units}
         totals = {unit: card.total for unit, card in cards.items()}
@@ -457,7 +325,7 @@ def unequal_ties(dossier: Dossier) -> Iterator[Finding]:
 def _card_before(dossier: Dossier, unit: str, decision: AnyRecorded) -> Scorecard:
     """Return a unit's card as it was when something was decided."""
     stream = Scorecard.stream_id(dossier.code, unit)
-    history = [r for r in dossier.streams.get(stream, ()) if r.order < decision.order]
+    history = [r for r in dossier.streams.get(stream, ()) if is_before(r, decision)]
     return Scorecard.folded(stream, history)
 
 
@@ -468,8 +336,17 @@ def guidance_of(dossier: Dossier) -> Guidance:
 
 
 def _awards(dossier: Dossier) -> Mapping[str, tuple[AnyRecorded, ...]]:
-    streams = {m.unit: Award.stream_id(dossier.code, m.unit) for m in dossier.members}
-    return {unit: tuple(dossier.streams[s]) for unit, s in streams.items() if s in dossier.streams}
+    """Return each unit's award events by day. Review flags are no steps, and are left out."""
+    return {
+        unit: tuple(event for event in award.past if type(event.facts) is not AwardReviewFlagged)
+        for unit, award in dossier.awards.items()
+    }
+
+
+def _merged_by_day(histories: Mapping[str, Sequence[AnyRecorded]]) -> Iterable[AnyRecorded]:
+    """Return the award events of all units by day, keeping each unit's own order."""
+    keys = day_keys(event for history in histories.values() for event in history)
+    return merge(*histories.values(), key=lambda event: keys[event.position])
 
 
 def _finding(

@@ -19,7 +19,7 @@ from dataclasses import replace
 from datetime import date
 from itertools import filterfalse, pairwise
 
-from ledger.aggregates.award import Award, AwardDecided, AwardReviewFlagged
+from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import (
     ClusterDissolved,
     LeadershipAssigned,
@@ -72,10 +72,8 @@ from ledger.questions.working_year.duties import CONFERENCES, Duty, duties
 from ledger.questions.working_year.findings.awards import (
     awards,
     over_quota,
-    rejudge_by_event_day,
     steps_left_out,
     unequal_ties,
-    unflagged_grants,
 )
 from ledger.questions.working_year.findings.charges import off_tariff
 from ledger.questions.working_year.findings.duties import findings_on_duties
@@ -99,7 +97,7 @@ from ledger.rulebook.deadlines import yearly_day
 from ledger.rulebook.leadership import VIET_LEADS
 from ledger.rulebook.steps import has_meeting
 
-READING = 15
+READING = 16
 """The version of the rules that compute findings. It rises when the same events give other findings
 or other texts. Findings that a hearing file froze under an earlier version are not recomputed.
 """
@@ -108,26 +106,22 @@ or other texts. Findings that a hearing file froze under an earlier version are 
 def findings(dossier: Dossier, known_duties: Sequence[Duty] | None = None) -> tuple[Finding, ...]:
     """Return a cluster's findings for display, by the day they arose.
 
-    Review flags on awards are left out if they only restore an earlier verdict, or if the award
-    has no decision. `known_duties` saves computing the duties; pass () to skip their findings.
+    Review flags on awards are left out if they only restore an earlier verdict.
+    `known_duties` saves computing the duties; pass () to skip their findings.
     """
-    decided_levels = {(r.stream, r.facts.level) for r in dossier.events_of(AwardDecided, "award")}
-    flags = dossier.events_of(AwardReviewFlagged, "award")
-    undecided_flags = {r.position for r in flags if (r.stream, r.facts.level) not in decided_levels}
 
     def is_pointless_flag(finding: Finding) -> bool:
         if finding.code != "MOVED_AFTER_AWARD":
             return False
         # A flag that only restores an earlier verdict is cured by an event that it cites itself.
-        return not {*finding.cured_by, *undecided_flags}.isdisjoint(finding.positions)
+        return not {*finding.cured_by}.isdisjoint(finding.positions)
 
-    rejudged_findings = rejudge_by_event_day(dossier, findings_to_seal(dossier, known_duties))
-    all_findings = [*mark_unrecorded_steps(dossier, rejudged_findings)]
+    all_findings = [*mark_unrecorded_steps(dossier, findings_to_seal(dossier, known_duties))]
     # The remaining kinds are never sealed.
     all_findings += [finding for finding in miscounts(dossier) if finding.arose_on <= dossier.on]
     all_findings += findings_as_of_day(
         dossier,
-        [*unflagged_grants(dossier), *corrected_notices(dossier), *resized_applications(dossier)],
+        [*corrected_notices(dossier), *resized_applications(dossier)],
     )
     return tuple(filterfalse(is_pointless_flag, sorted(all_findings, key=_order)))
 
