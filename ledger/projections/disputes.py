@@ -1,7 +1,8 @@
 """Read model with one row for each dispute (a disagreement in a cluster): its stage and dates.
 
 A dispute is raised, then settled or escalated to the council, whose decision is notified. Reopening
-it starts a new round. `figure` is the disputed points, and `claimed` those that the unit asks for.
+it starts a new round. `figure` is the disputed points as known when it was typed, and `claimed`
+those that the unit asks for.
 """
 
 from collections.abc import Mapping
@@ -14,7 +15,6 @@ from ledger.aggregates.dispute import (
     DisagreementEscalated,
     DisagreementRaised,
     DisagreementReopened,
-    DisagreementSentBack,
     DisagreementSettled,
     Dispute,
 )
@@ -81,11 +81,12 @@ class DisputeDraft(StateDraft[Dispute]):
         if isinstance(recorded.facts, DisagreementReopened):
             raised_on = self.days[DisagreementRaised]
             self.days = {**dict.fromkeys(_DATED_EVENTS), DisagreementRaised: raised_on}
-        if type(recorded.facts) in self.days:
+        is_of_earlier_round = recorded.dated and recorded.on < dispute.round_began_on
+        if type(recorded.facts) in self.days and not is_of_earlier_round:
             self.days[type(recorded.facts)] = recorded.on
         if not dispute.is_decided:
             self.days[CouncilDecisionIssued] = self.days[CouncilDecisionNotified] = None
-        if isinstance(recorded.facts, DisagreementSentBack):
+        if recorded.facts is dispute.sent_back:
             self.days[DisagreementEscalated] = None
         if isinstance(recorded.facts, DisagreementSettled):
             self.settled_by = recorded.by.body

@@ -200,3 +200,19 @@ def test_a_history_whose_beginning_was_an_error_still_replays():
     events = [RECEIVED, ACCEPTED, DIALOGUE, DECIDED, SENT, WITHDRAWN, EnteredInError(position=1)]
     state = Complaint.folded(STREAM, recorded(events, stream=STREAM))
     assert (state.courses, state.known_on, state.stage) == ((), None, ComplaintStage.WITHDRAWN)
+
+
+def test_a_step_of_the_first_instance_that_is_typed_after_the_appeal_stays_in_the_first():
+    by_date, late = (
+        Complaint.folded(STREAM, recorded(events, stream=STREAM))
+        for events in ((*TAKEN_UP, DIALOGUE, DECIDED, SENT, AGAIN), (*DONE, AGAIN, SENT, DIALOGUE))
+    )
+    assert (late.stage, late.courses) == (ComplaintStage.RECEIVED, by_date.courses)
+
+
+def test_a_step_that_is_typed_after_the_withdrawal_leaves_the_complaint_withdrawn():
+    events = recorded(
+        [RECEIVED, at(WITHDRAWN, on=date(2024, 12, 20)), at(ACCEPTED, on=DAY)], stream=STREAM
+    )
+    state = Complaint.folded(STREAM, [event.model_copy(update={"dated": True}) for event in events])
+    assert (state.stage, state.courses[0].accepted_on) == (ComplaintStage.WITHDRAWN, DAY)

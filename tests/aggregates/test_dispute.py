@@ -1,5 +1,6 @@
 """The rules of a disagreement inside a cluster, up to the council (A.I.3, R-04)."""
 
+from datetime import date
 from decimal import Decimal
 
 import pytest
@@ -22,7 +23,7 @@ from ledger.aggregates.dispute import (
 )
 from ledger.kernel.events import EnteredInError
 from ledger.kernel.values import DocumentRef
-from tests.given import given, recorded
+from tests.given import at, given, recorded
 
 STREAM = "dispute/2024/D1"
 CLAUSE = "A.I.3"
@@ -425,3 +426,27 @@ def test_a_notice_of_a_decision_that_was_entered_in_error_leaves_it_before_the_c
     dispute(*history).when(lambda d: d.reopen(reason="xét lại")).refused(under=CLAUSE)
     dispute(*history).when(lambda d: d.notify_decision(["WA"])).refused(under=CLAUSE)
     assert isinstance(decide()(state(*history)), CouncilDecisionIssued)
+
+
+def typed(*steps):
+    """Fold (day of December, event) pairs, in the order in which they were typed."""
+    events = recorded([at(event, on=date(2024, 12, day)) for day, event in steps], stream=STREAM)
+    return Dispute.folded(STREAM, [event.model_copy(update={"dated": True}) for event in events])
+
+
+def test_an_escalation_typed_after_the_decision_leaves_the_dispute_decided():
+    state = typed((1, RAISED), (9, DECIDED), (4, ESCALATED))
+    assert (state.stage, state.decision, state.escalated_by_role) == ("DECIDED", DECIDED, "HEAD")
+
+
+@pytest.mark.parametrize(("day", "awaited"), [(8, "VP"), (9, None)])
+def test_a_statement_that_precedes_the_decision_is_no_reply_to_it(day, awaited):
+    referring = DECIDED.model_copy(update={"referred_to": "VP"})
+    statement = PositionStated(matter=MATTER, stated_by="VP", statement="giữ nguyên")
+    assert typed((1, RAISED), (4, ESCALATED), (9, referring), (day, statement)).awaits == awaited
+
+
+def test_late_steps_of_the_first_round_do_not_count_for_the_second():
+    reserved = OpinionReserved(matter=MATTER, unit="WA")
+    state = typed((1, RAISED), (9, DECIDED), (12, REOPENED), (4, ESCALATED), (10, reserved))
+    assert (state.stage, state.escalated_by_role, state.reserved) == ("RAISED", None, ())

@@ -421,8 +421,15 @@ class Complaint(
 
     def after(self, recorded: AnyRecorded) -> Self:
         """Apply one event and return the new state."""
-        state = self._after_except_matter(recorded)
         facts = recorded.facts
+        if self.courses[1:] and vars(facts).get("instance") == self.courses[0].instance:
+            # A step of the first instance that was typed after the appeal.
+            first = replace(self, courses=self.courses[:1])._after_except_matter(recorded)  # noqa: SLF001
+            state = replace(self, courses=(*first.courses, *self.courses[1:]))
+        else:
+            state = self._after_except_matter(recorded)
+        if recorded.dated and self.withdrawn_on and recorded.on < self.withdrawn_on:
+            state = replace(state, stage=self.stage)
         return replace(state, matter=facts.matter) if isinstance(facts, ComplaintEvent) else state
 
     def _after_except_matter(self, recorded: AnyRecorded) -> Self:  # noqa: PLR0911 — one case per event
@@ -460,7 +467,9 @@ class Complaint(
                 return replace(state, decided=recorded.position)
             case ComplaintDecisionSent():
                 sent_on = self.courses[-1].sent_on if self.courses else None
-                return self._at_stage(ComplaintStage.SENT, sent_on=sent_on or recorded.on)
+                return self._at_stage(
+                    ComplaintStage.SENT, sent_on=min(sent_on or date.max, recorded.on)
+                )
             case ComplaintWithdrawn():
                 return replace(self, stage=ComplaintStage.WITHDRAWN, withdrawn_on=recorded.on)
             case _:

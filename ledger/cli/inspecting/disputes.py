@@ -4,7 +4,7 @@ The "matter" is what is disputed. The hearing file is the record that was sealed
 when the disagreement was reported to the council.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 import typer
@@ -30,6 +30,7 @@ from ledger.questions.disagreements.dispute import (
     dispute,
     hearing_file,
 )
+from ledger.questions.disagreements.figures_by_date import RestatedStep
 from ledger.questions.disagreements.rulings import RulingView, decided_ruling
 from ledger.questions.working_year.finding_kinds import TITLES, kind_by_code
 from ledger.rulebook.leadership import VIET_LEADS
@@ -56,6 +57,7 @@ def _dispute_lines(words: AnswerFormatter, answer: DisputeTold) -> Iterator[str]
     ruling = decided_ruling(words.ledger, answer.season, answer.dispute, words.cut)
     yield from _ending_lines(words, answer, ruling)
     yield from _matter_lines(words, answer)
+    yield from _restated_lines(answer.restated)
     if ruling:
         handed_over = {handover.says for handover in ruling.handovers}
         changes = (change for change in ruling.changes if change not in handed_over)
@@ -143,6 +145,11 @@ def _matter_lines(words: AnswerFormatter, answer: DisputeTold) -> Iterator[str]:
         yield tr("Số điểm: {figures}", figures=figures)
 
 
+def _restated_lines(steps: Iterable[RestatedStep]) -> Iterator[str]:
+    """Yield the points as first recorded and by date, and the entries that made them differ."""
+    return (f"{in_chosen_language(says)}." for step in steps for says in step.sentences)
+
+
 @app.command("hearing-file")
 def hearing_file_command(
     season: Season,
@@ -181,6 +188,7 @@ def _hearing_file_lines(words: AnswerFormatter, answer: HearingFileTold) -> Iter
     yield ""
     if answer.file:
         yield from _contents_lines(answer.file)
+        yield from _restated_lines(answer.restated)
         if answer.file.procedure:
             yield from _procedure_lines(words, answer.file.procedure)
     yield ""

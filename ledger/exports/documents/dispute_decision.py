@@ -179,7 +179,7 @@ def _ruling_article(
     unit = year.name(matter.raised_by)
     verdict = _current_decision(sheet, year)
     if verdict:
-        conclusion = _ruling(year, sheet, verdict.outcome, verdict.effects)
+        conclusion = _ruling(year, sheet, matter.outcome, verdict.effects)
     else:
         conclusion = _ruling_from_vote(year, sheet, ruling)
     other_rulings = (

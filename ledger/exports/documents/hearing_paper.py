@@ -148,6 +148,7 @@ def _background_lines(sheet: HearingSheet, names: ClusterNames) -> list[str]:
         lines.append(f"Xếp hạng hiện nay, {'; '.join(ranks)}")
     if sheet.partly_scored:
         lines.append(sheet.provisional_note)
+    lines += (says for step in sheet.restated for says in step.sentences)
     for unit, step in sheet.under_way.items():
         lines.append(f"{unit} đã được {step.verb} {names.rules.award_name(step.level)}")
     for finding in hindering:

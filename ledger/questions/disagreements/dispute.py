@@ -31,6 +31,7 @@ from ledger.aggregates.scorecard.stages import LOCKED_STAGES
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
+from ledger.journal.reckoning import Reckoning
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import DocumentRef, Points, Value
@@ -48,6 +49,11 @@ from ledger.questions.answer import (
 )
 from ledger.questions.disagreements.disputed_facts import declined_referral
 from ledger.questions.disagreements.ending import ending_of
+from ledger.questions.disagreements.figures_by_date import (
+    RestatedStep,
+    dispute_by_date,
+    restated_steps,
+)
 from ledger.questions.disagreements.hearing import (
     as_frozen,
     evidence_documents,
@@ -94,7 +100,8 @@ class DisputeTold(Answer):
 
     `points` are the disputed criterion's points when the disagreement ended, or its current points
     while it is open. `declined` is a message, set if the decision was referred to an organisation
-    that replied and left the disputed record unchanged.
+    that replied and left the disputed record unchanged. The points are by date; `restated` has the
+    steps at which others were first recorded or sealed.
     """
 
     season: str
@@ -108,6 +115,7 @@ class DisputeTold(Answer):
     stage_name: str
     rounds: tuple[RoundTold, ...]
     declined: SkipValidation[str | None] = None
+    restated: tuple[RestatedStep, ...] = ()
 
     @property
     def decision(self) -> EventTold | None:
@@ -120,7 +128,8 @@ class HearingFileTold(Answer):
     """A hearing file, the event that froze it, and whether the journal still reproduces it.
 
     `referred` are the events that the file refers to, in order. `papers` has one document for each
-    item of evidence. `criteria` maps the scorecard's criterion codes to their names.
+    item of evidence. `criteria` maps the scorecard's criterion codes to their names. `restated`
+    has the figures by date and the late entries, where the file's figures differ from those.
     """
 
     season: str
@@ -136,6 +145,7 @@ class HearingFileTold(Answer):
     referred: tuple[EventTold, ...] = ()
     papers: tuple[DocumentRef | None, ...] = ()
     criteria: Mapping[str, str] = {}
+    restated: tuple[RestatedStep, ...] = ()
 
 
 def dispute(
@@ -153,6 +163,7 @@ def dispute(
         says = f"không có ý kiến khác nhau {code} trong năm thi đua {season}"
         raise not_found(ledger, stream, cut, says, f"disagreement {code} in the season {season}")
     reckoning = ledger.reckoning(cut)
+    state = dispute_by_date(reckoning, state)
     ending = ending_of(reckoning, state)
     return DisputeTold(
         as_of=cut_view(moment),
@@ -166,12 +177,15 @@ def dispute(
         points=ending.points if state.is_closed else ending.points_before,
         stage=state.stage.value,
         stage_name=state.stage.viet,
-        rounds=_rounds(ledger, stream, FactVersions(history, ledger.journal)),
+        rounds=_rounds(ledger, reckoning, stream, FactVersions(history, ledger.journal)),
+        restated=restated_steps(reckoning, state),
         declined=declined_referral(reckoning, state),
     )
 
 
-def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundTold, ...]:
+def _rounds(
+    ledger: Ledger, reckoning: Reckoning, stream: str, versions: FactVersions
+) -> tuple[RoundTold, ...]:
     """Split a disagreement's history into rounds at each valid reopening, and describe each."""
     history = versions.visible_history()
     voided_positions = versions.voiders.keys()
@@ -184,7 +198,7 @@ def _rounds(ledger: Ledger, stream: str, versions: FactVersions) -> tuple[RoundT
     rounds = []
     for first, end in spans:
         # A later round can void an event of this one, so voidings come from the whole history.
-        state = Dispute.folded(stream, history[:end], voided_positions)
+        state = dispute_by_date(reckoning, Dispute.folded(stream, history[:end], voided_positions))
         ballot_flaws = state.ballot.flaws if state.ballot else ()
         flaws = [
             *(flaw_words(flaw, state.ballot) for flaw in ballot_flaws),
@@ -280,6 +294,11 @@ def hearing_file(
             "referred": _referenced_events(ledger, file, cut),
             "papers": _evidence_documents(ledger, file, state.matter.criterion),
             "criteria": _criterion_names(ledger, file, escalation.stands_at),
+            "restated": tuple(
+                restated
+                for restated in restated_steps(ledger.reckoning(cut), state)
+                if restated.step.position in {state.positions[0], escalation.position}
+            ),
         }
     )
 

@@ -32,10 +32,11 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Role
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded, standing
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points, viet
 from ledger.ledger import Ledger
 from ledger.projections.cluster_result import result_of_units_cluster
+from ledger.projections.day_order import in_day_order
 from ledger.questions.answer import Answer, Moment, cut_view, event_view, unknown_season
 from ledger.questions.disagreements.disputed_facts import (
     declined_referral,
@@ -43,6 +44,7 @@ from ledger.questions.disagreements.disputed_facts import (
     unapplied_lines,
 )
 from ledger.questions.disagreements.ending import PROCEDURAL_EVENTS, ending_of
+from ledger.questions.disagreements.figures_by_date import dispute_by_date, split_at
 from ledger.questions.disagreements.leaders import DisputeDeadline, Leaders
 from ledger.questions.disagreements.remedies import body_of, remedy_of
 from ledger.questions.disagreements.ties import tied_units
@@ -98,6 +100,8 @@ class DisputeRow:
     due: date | None = None
     due_for: str | None = None
     figure: Points | None = None
+    recorded_figure: Points | None = None
+    """The figure that was known when it was typed, where that is not the one by date."""
     changed_to: Points | None = None
     claimed: Points | None = None
     in_dispute: Points | None = None
@@ -220,8 +224,9 @@ def _matches_filters(
 
 def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> DisputeRow | None:
     """Return the row of a disagreement, or None if it was raised in error."""
-    state = Dispute.folded(stream, history)
-    matter, events = state.matter, standing(history)
+    reckoning = leaders.reckoning
+    state = dispute_by_date(reckoning, Dispute.folded(stream, history))
+    matter, events = state.matter, in_day_order(state.past)
     raising = next((r for r in events if isinstance(r.facts, DisagreementRaised)), None)
     if matter is None or raising is None:
         return None
@@ -239,13 +244,12 @@ def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> Dispu
     ending = next(ends, None) if state.is_closed else None
     settlement = None if state.is_decided else ending
     head = leaders.title(Role.HEAD, cluster)
-    reckoning = leaders.reckoning
     remedy = remedy_of(leaders, cluster, state, matter)
     fact = remedy.fact
     parties = _parties(leaders, cluster, state, fact)
-    since = state.opening_event.order if state.opening_event else raising.order
-    statements = (r for r in events if type(r.facts) is not HearingFileFrozen)
-    speakers = {r.whose for r in statements if r.order >= since}
+    opening = state.opening_event or raising
+    _, statements = split_at(events, opening)
+    speakers = {r.whose for r in (opening, *statements) if type(r.facts) is not HearingFileFrozen}
     _, _, points, points_before = ending_of(reckoning, state)
     return DisputeRow(
         dispute=state.code(2),
@@ -270,6 +274,7 @@ def _row(stream: str, history: Sequence[AnyRecorded], leaders: Leaders) -> Dispu
         due=deadline.due if deadline else None,
         due_for=deadline.due_for if deadline else None,
         figure=state.figure,
+        recorded_figure=None if raising.facts.figure == state.figure else raising.facts.figure,
         changed_to=None if state.figure in {None, points_before} else points_before,
         claimed=state.claimed,
         in_dispute=state.claimed - state.figure if has_claim else None,  # type: ignore[operator]

@@ -22,6 +22,7 @@ from ledger.questions.awarding.award_state import state_pairs
 from ledger.questions.awarding.effect_table import effect_table
 from ledger.questions.awarding.eligibility import EligibilityFinding, verdict_views
 from ledger.questions.awarding.place_views import grades_of_units, places_of_units
+from ledger.questions.disagreements.figures_by_date import dispute_by_date
 from ledger.questions.disagreements.stake import pending_claims, proposed_figures
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
 from ledger.questions.supposing.scenario import SetLine
@@ -95,7 +96,7 @@ def dispute_options(
         )
     reasons: dict[Decimal, list[str]] = {}  # why each figure is in question
     trial = trial_points, "mức thử thêm"  # "a further figure to try"
-    for figure, reason in (*proposed_figures(dispute, standing), trial):
+    for figure, reason in (*proposed_figures(dispute_by_date(reckoning, dispute), standing), trial):
         if figure is not None:
             reasons.setdefault(figure, []).append(reason)
     voted_lines = _voted_lines(reckoning, dispute, cluster) if dispute.is_with_council else {}

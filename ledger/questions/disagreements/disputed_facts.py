@@ -7,12 +7,12 @@ revises it. `Dispute.awaits` is the body whose reply is due, and `Dispute.result
 the event that ended the dispute.
 
 If only one fact fits when a disagreement is raised, its position is stored. Otherwise the
-subject is inferred: the points that were valid at that time or, if the disagreement is on
-eligibility and the unit has no record of conduct, a party rating below the highest.
+subject is inferred: the points that were valid on its day or, if the disagreement is on
+eligibility, the only rating or case of conduct that counted against the unit then.
 
 A `Reckoning` is the journal at one point in time, and `@reckoned` memoises a function of it.
-`standing` drops voided events, `successors` maps a corrected event's position to its replacement,
-and an event's `order` is its place in business order rather than in the journal.
+`standing` drops voided events, and `successors` maps a corrected event's position to its
+replacement. «Before» and «after» go by day.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -32,7 +32,7 @@ from ledger.aggregates.dispute.terms import DISPUTABLE_EXTERNAL_TOPICS
 from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.reprimand import ReprimandBatch
 from ledger.aggregates.scorecard import CouncilScoreDetermined, CriterionAdjusted, Layer, Scorecard
-from ledger.aggregates.scorecard.movements import is_set_after, movements
+from ledger.aggregates.scorecard.movements import line_movements, movements
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
@@ -41,8 +41,10 @@ from ledger.kernel.events import AnyRecorded, Histories, standing, successors
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
 from ledger.projections.criteria import line_of, with_group
+from ledger.projections.day_order import in_day_order, is_before
 from ledger.projections.history import units_of
 from ledger.projections.versions import as_corrected, carried_from
+from ledger.questions.disagreements.figures_by_date import first_position, split_at
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.unitemised import codes_below
@@ -65,7 +67,7 @@ def disputed_event(raising: AnyRecorded, card: Sequence[AnyRecorded]) -> int | N
     if any(r.position == facts.disputed for r in card) and facts.disputed:
         successor = successors(standing(card)).get(facts.disputed)
         return successor.position if successor else facts.disputed
-    before = [r for r in standing(card) if r.order < raising.order]
+    before, _ = split_at(standing(card), raising)
     stream = before[0].stream if before else ""
     positions = (
         recorded.position
@@ -86,47 +88,59 @@ def outside_fact(dispute: Dispute, below: Callable[[str], Histories]) -> AnyReco
         return None
     if (position := raising.facts.disputed) is None and dispute.matter.kind != "ELIGIBILITY":
         return None
-    prefixes = [PartyRating.stream_prefix(season), Conduct.stream_prefix(season)]
-    prefixes += [ReprimandBatch.stream_prefix(season)] if position else []
+    prefixes = (kind.stream_prefix(season) for kind in (PartyRating, Conduct, ReprimandBatch))
     histories = (history for prefix in prefixes for history in below(prefix).values())
-    facts = [
-        event
-        for history in histories
-        for event in standing(history)
-        if event.topic.startswith(DISPUTABLE_EXTERNAL_TOPICS) and unit in units_of(event)
-    ]
+    events = [r for history in histories for r in standing(history) if unit in units_of(r)]
     if not position:
-        return _implied_rating(facts, raising)
+        return _implied_fact(dispute, split_at(events, raising)[0])
+    facts = [event for event in events if event.topic.startswith(DISPUTABLE_EXTERNAL_TOPICS)]
     originals = (event for event in facts if event.position == position)
     return successors(facts).get(position) or next(originals, None)
 
 
-def _implied_rating(facts: Sequence[AnyRecorded], raising: AnyRecorded) -> AnyRecorded | None:
-    """Return the party rating that a disagreement must mean, though it names no fact; or None."""
-    earlier_facts = [event for event in facts if event.order < raising.order]
-    if not earlier_facts or any(Conduct.owns(event.stream) for event in earlier_facts):
-        return None  # With a record of conduct, it could mean that instead.
-    *_, latest_rating = sorted(earlier_facts, key=lambda event: event.order)
-    return None if _is_highest(latest_rating) else latest_rating
+def _implied_fact(dispute: Dispute, earlier: Sequence[AnyRecorded]) -> AnyRecorded | None:
+    """Return the fact that a disagreement must mean, though it names none; or None.
+
+    `earlier` are the unit's ratings, reprimands and conduct before it was raised.
+    """
+    raising = dispute.past[0]
+    referring = next((r for r in dispute.past if vars(r.facts).get("referred_to")), None)
+    if referring:  # a decision stays with the body that it names
+        earlier = [r for r in earlier if first_position(r) < first_position(referring)]
+    facts = [r for r in in_day_order(earlier) if r.topic.startswith(DISPUTABLE_EXTERNAL_TOPICS)]
+    ratings = [r for r in facts if PartyRating.owns(r.stream)]
+    fitting = [r for r in ratings[-1:] if not _is_highest(r)]
+    if not any(Conduct.owns(r.stream) for r in facts):
+        return next(iter(fitting), None)
+    # The command has named the only fitting fact, unless one was typed after it.
+    is_own = raising.facts.matter.unit == raising.facts.matter.raised_by
+    is_overtaken = any(first_position(r) > first_position(raising) for r in earlier)
+    if not (is_own and is_overtaken) or any(ReprimandBatch.owns(r.stream) for r in facts):
+        return None
+    conduct = [r for r in earlier if Conduct.owns(r.stream)]
+    fitting += _adverse_cases(Conduct.folded(conduct[0].stream, conduct))
+    return fitting[0] if len(fitting) == 1 else None
 
 
 def adverse_facts(reckoning: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
     """Return the latest event of each case of conduct that still counts against `units`."""
-    facts: list[AnyRecorded] = []
-    for conduct in (reckoning.state(Conduct, season, unit) for unit in units):
-        grounds = [
-            *(case for case in conduct.inspections.values() if case.status in _DEFERRING),
-            *(case for case in conduct.prosecutions.values() if not case.ended),
-            *conduct.disciplines.values(),
-            *conduct.shortcomings.values(),
-        ]
-        last = {
-            event.facts.code: event
-            for event in conduct.past
-            if event.topic.startswith(DISPUTABLE_EXTERNAL_TOPICS)
-        }
-        facts += (last[case.code] for case in grounds if case.counts and case.code in last)
-    return facts
+    conducts = (reckoning.state(Conduct, season, unit) for unit in units)
+    return [fact for conduct in conducts for fact in _adverse_cases(conduct)]
+
+
+def _adverse_cases(conduct: Conduct) -> list[AnyRecorded]:
+    grounds = [
+        *(case for case in conduct.inspections.values() if case.status in _DEFERRING),
+        *(case for case in conduct.prosecutions.values() if not case.ended),
+        *conduct.disciplines.values(),
+        *conduct.shortcomings.values(),
+    ]
+    last = {
+        event.facts.code: event
+        for event in in_day_order(conduct.past)
+        if event.topic.startswith(DISPUTABLE_EXTERNAL_TOPICS)
+    }
+    return [last[case.code] for case in grounds if case.counts and case.code in last]
 
 
 def ratings_of(reckoning: Reckoning, season: str, units: Collection[str]) -> list[AnyRecorded]:
@@ -178,19 +192,24 @@ def is_cited_fact_upheld(dispute: Dispute) -> bool:
     return any(decision.applies_fact for decision in decisions[-1:])
 
 
-def is_referral_open(reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded) -> bool:
+def is_referral_open(
+    reckoning: Reckoning, dispute: Dispute, fact: AnyRecorded, before: AnyRecorded | None = None
+) -> bool:
     """Return whether a referral is open: the body has neither replied nor changed `fact`.
 
-    It is never open if the council upheld the fact.
+    It is never open if the council upheld the fact. With `before`, what followed that event does
+    not count.
     """
     if not (dispute.awaits and dispute.matter) or is_cited_fact_upheld(dispute):
         return False
     code = vars(fact.facts).get("code")
     [history] = reckoning.histories([fact.stream]).values()
-    later = (r for r in standing(history) if r.order > fact.order and r.facts.nature != "DERIVED")
+    events = split_at(standing(history), before)[0] if before else standing(history)
+    later = (r for r in events if is_before(fact, r) and r.facts.nature != "DERIVED")
     on_case = (r for r in later if code in {None, vars(r.facts).get("code")})
     # A version recorded after the decision is a correction, unless it is only a replayed copy.
     is_corrected = fact.position > dispute.result and not carried_from(fact)
+    is_corrected &= not before or fact.position < before.position
     return not (is_corrected or any(dispute.matter.unit in units_of(r) for r in on_case))
 
 
@@ -272,9 +291,7 @@ def adjusted_after_keeping(reckoning: Reckoning, dispute: Dispute) -> KeptLine |
         facts = event.facts
         if type(facts) is not CriterionAdjusted or facts.criterion != code:
             continue
-        # Compare dates only if the authors gave both; otherwise the order of the events decides.
-        day = event.on if event.dated and ending.dated else ending.on
-        if (day, event.order) > (ending.on, ending.order):
+        if is_before(ending, event):
             changes[event.position] = facts.after - facts.before
     points = card.figure(code, Layer.COUNCIL)
     net_change = sum(changes.values())
@@ -315,7 +332,9 @@ def unapplied_lines(
             card = with_group(reckoning, card, criterion)  # in case the "criterion" is a group
             has_them = card.figure(criterion, Layer.COUNCIL) == points
             lines = (criterion, *codes_below(card.groups, criterion))
-            if not (has_them or any(is_set_after(card, line, ending) for line in lines)):
+            _, later = split_at(card.past, ending)
+            is_set_again = any(m.criterion in lines for r in later for m in line_movements(r.facts))
+            if not (has_them or is_set_again):
                 yield card, criterion, points
 
 

@@ -23,6 +23,8 @@ from ledger.aggregates.dispute import (
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.reckoning import Reckoning
 from ledger.projections.criteria import with_group
+from ledger.projections.day_order import DayKey, day_keys
+from ledger.questions.disagreements.figures_by_date import card_before, dispute_by_date, split_at
 
 PROCEDURAL_EVENTS = (
     DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,
@@ -53,6 +55,7 @@ class DisputeEnding(NamedTuple):
 
 def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
     """Return the ending of the present round; one that was reopened or sent back is open."""
+    state = dispute_by_date(reckoning, state)
     ending = next((r for r in state.past if r.position == state.result and state.is_closed), None)
     unit, criterion = (state.matter.unit, state.matter.criterion) if state.matter else (None, None)
     for effect in state.decision.effects if state.decision else ():
@@ -60,13 +63,14 @@ def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
             return DisputeEnding(state.outcome, ending.on, effect.after, effect.before)
     points_before = points = None
     if unit and criterion:
-        card = present = reckoning.state(Scorecard, state.code(1), unit)
-        if ending and card.past and card.past[-1].order > ending.order:
-            card = Scorecard.folded(card.stream, [r for r in card.past if r.order < ending.order])
-        card = with_group(reckoning, card, criterion)
+        present = reckoning.state(Scorecard, state.code(1), unit)
+        if ending:
+            card = card_before(reckoning, present, ending, criterion)
+        else:
+            card = with_group(reckoning, present, criterion)
         points_before = points = card.figure(criterion, Layer.COUNCIL)
         if ending and criterion in card.groups:  # a decision on its criteria moves a group too
-            later = (r for r in present.past if r.order > ending.order)
+            _, later = split_at(present.past, ending)
             card_event = next(
                 (r for r in later if vars(r.facts).get("dispute") == state.stream), None
             )
@@ -92,14 +96,14 @@ def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dic
     ending, less what those that ended earlier were credited with.
     """
     gains: list[_Gain] = []
-    for state in on_one_line:
+    states = [dispute_by_date(reckoning, state) for state in on_one_line]
+    keys = day_keys(event for state in states for event in state.past)
+    for state in states:
         if state.figure is None or (points := ending_of(reckoning, state).points) is None:
             continue
-        gains += (
-            _Gain(state.past[0].order, event.order, state.stream, state.figure, points)
-            for event in state.past
-            if event.position == state.result
-        )
+        if state.result:
+            raised, ended = keys[state.positions[0]], keys[state.result]
+            gains.append(_Gain(raised, ended, state.stream, state.figure, points))
     by_stream: dict[str, Decimal] = {}
     counted_gains: list[_Gain] = []
     for gain in sorted(gains, key=attrgetter("ended_order")):
@@ -118,8 +122,8 @@ def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dic
 class _Gain(NamedTuple):
     """A line's points when a disagreement was raised, and when it or a later one ended."""
 
-    raised_order: tuple[int, int]
-    ended_order: tuple[int, int]
+    raised_order: DayKey
+    ended_order: DayKey
     stream: str
     before: Decimal
     after: Decimal

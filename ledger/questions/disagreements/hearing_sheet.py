@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
+from itertools import takewhile
 from typing import Any
 
 from ledger.aggregates.award import Award
@@ -47,6 +48,7 @@ from ledger.kernel.values import DocumentRef, Points
 from ledger.ledger import AsOf, Ledger
 from ledger.projections.cluster_result import ClusterResult
 from ledger.projections.criteria import with_group
+from ledger.projections.day_order import in_day_order
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
@@ -61,6 +63,12 @@ from ledger.questions.disagreements.decision_prerequisites import Hindrance, dec
 from ledger.questions.disagreements.dispute_list import DisputeRow, arose_on, dispute_rows
 from ledger.questions.disagreements.dispute_options import DisputeOptions, dispute_options
 from ledger.questions.disagreements.ending import PROCEDURAL_EVENTS
+from ledger.questions.disagreements.figures_by_date import (
+    RestatedStep,
+    dispute_by_date,
+    restated_steps,
+    split_at,
+)
 from ledger.questions.disagreements.hearing import evidence_documents
 from ledger.questions.disagreements.precedents import LikeCase, precedents
 from ledger.questions.disagreements.rulings import RulingView, ruling_of
@@ -215,6 +223,8 @@ class HearingSheet(Answer):
     """The groups above the disputed line that hold a difference; a decision must say `itemises`."""
     partly_scored: tuple[str, ...] = ()
     """The cluster's units whose totals are provisional, because criteria await their scorer."""
+    restated: tuple[RestatedStep, ...] = ()
+    """The steps whose points by date differ from those first recorded or sealed."""
 
     @property
     def ruling_caption(self) -> str:
@@ -255,7 +265,8 @@ class HearingSheet(Answer):
     @property
     def earlier_course(self) -> tuple[EventTold, ...]:
         """Return the procedural events before the decision; none if all are escalations."""
-        before = [e for e in self.course if not self.decision or e.order < self.decision.order]
+        decided_at = self.decision and self.decision.position
+        before = [*takewhile(lambda event: event.position != decided_at, self.course)]
         return tuple(before) if any(e.topic != DisagreementEscalated.topic for e in before) else ()
 
     @property
@@ -308,8 +319,8 @@ def hearing_sheet_in(
     award_stream = Award.stream_id(season, unit)
     stream = Dispute.stream_id(season, code)
     histories = reckoning.histories([stream, card_stream, award_stream, season_stream], whole=True)
-    state = Dispute.folded(stream, histories[stream])
-    events = standing(histories[stream])
+    state = dispute_by_date(reckoning, Dispute.folded(stream, histories[stream]))
+    events = in_day_order(state.past)
     card = with_group(
         reckoning, Scorecard.folded(card_stream, histories[card_stream]), row.criterion
     )
@@ -331,11 +342,11 @@ def hearing_sheet_in(
         steps[unit] = award_step
     # The tie-breaks on award quotas that this disagreement's decisions caused.
     ties = [event for event in result.guidance.past if event.causation in state.positions]
-    course = [
-        version_view(event, versions)
-        for event in state.past
-        if type(event.facts) in PROCEDURAL_EVENTS
-    ]
+    procedure = (event for event in events if type(event.facts) in PROCEDURAL_EVENTS)
+    course = (
+        version_view(event, versions) if event.stream == stream else event_view(event)
+        for event in in_day_order((*procedure, *ties))
+    )
     return HearingSheet(
         as_of=cut_view(moment),
         valid_on=valid_on,
@@ -364,7 +375,8 @@ def hearing_sheet_in(
         stake=stake,
         ruling=ruling,
         under_way={peer: step for peer, step in steps.items() if step},
-        course=tuple(sorted((*course, *map(event_view, ties)), key=lambda e: e.order)),
+        course=tuple(course),
+        restated=restated_steps(reckoning, state),
         fact=event_view(reckoning.events_at([row.fact_at])[0]) if row.fact_at else None,
         effects=state.decision.effects if state.decision else (),
         orders=_tie_orders(ties, state),
@@ -486,13 +498,13 @@ def _sides(
 
     A side is a party, has spoken to the matter, or set the disputed line before it was raised.
     """
-    raising_order = next(
-        event.order for event in events if isinstance(event.facts, DisagreementRaised)
-    )
+    raising = next(event for event in events if isinstance(event.facts, DisagreementRaised))
+    earlier, _ = split_at(standing(history), raising)
+    earlier_positions = {event.position for event in earlier}
     statements = [
         (event, points)
         for event, points in _figures_set(card, history, row.criterion)
-        if event.order < raising_order
+        if event.position in earlier_positions
     ]
     statements += [
         (event, vars(event.facts).get("claimed", vars(event.facts).get("points")))
@@ -591,7 +603,11 @@ def _ballot(
     vote = state.ballot or state.decision
     if vote is None or vote.ballot is None:
         return None
-    recorded = next(r for r in events if r.facts is vote)
+    recorded = next(
+        r
+        for r in events
+        if r.facts is vote or (vote is state.decision and r.position == state.result)
+    )
     return BallotView(
         position=recorded.position,
         on=recorded.on,

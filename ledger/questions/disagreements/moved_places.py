@@ -5,9 +5,9 @@ cluster. For example, a nominee loses its slot when the council gives a rival mo
 units `inside` hold a slot, and the `contending` ones may yet get one through a tie.
 
 A slot is lost if the unit holds none today, but held one at a step of its award
-(nomination, proposal or grant), either as the ledger knew it then or by the dates of the
-documents. A nomination that never had a slot loses none: clusters vote, and may nominate
-such a unit.
+(nomination, proposal or grant), by the dates of the documents or through an error that was
+corrected afterwards. A nomination that never had a slot loses none: clusters vote, and may
+nominate such a unit.
 
 To find the cause, the cluster's year is replayed, and each command that changed a slot is matched
 with the council's decisions on disagreements. A decision may change things itself, or «refer» a
@@ -18,6 +18,7 @@ record back to the organisation that made it, whose later event then «carries i
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
+from operator import attrgetter
 from typing import NamedTuple
 
 from ledger.aggregates import award, dispute, scorecard
@@ -32,14 +33,15 @@ from ledger.projections.cluster_result import (
     cluster_result,
     result_from_histories,
 )
+from ledger.projections.day_order import in_day_order, is_before
 from ledger.projections.history import units_of
-from ledger.projections.inversions import happened_after
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import rosters, streams_relevant_to
 from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.ended_nominations import ENDINGS, ended_nominations
 from ledger.questions.awarding.outcomes import OutcomeStep, cluster_outcomes
 from ledger.questions.disagreements.disputed_facts import is_referral_open, outside_fact
+from ledger.questions.disagreements.figures_by_date import dispute_by_date, first_position, split_at
 from ledger.rulebook.placing import AwardPlaces
 
 REFERABLE_STREAM_KINDS = ("party-rating", "reprimand", "conduct")
@@ -125,18 +127,20 @@ def answers_referral(reckoning: Reckoning, season: str, step: AnyRecorded) -> bo
     """Return whether `step` is an organisation's first change to a record referred back to it."""
     if kind_of(step.stream) not in REFERABLE_STREAM_KINDS or step.corrects:
         return False
-    earlier = reckoning.at((step.act_from or step.position) - 1)
     case_code = vars(step.facts).get("code")
-    for state in earlier.states(dispute.Dispute, season).values():
+    for today in reckoning.states(dispute.Dispute, season).values():
+        if not any(vars(r.facts).get("referred_to") for r in today.past):
+            continue
+        state = dispute.Dispute.folded(today.stream, split_at(today.past, step)[0])
         if state.awaits not in {step.whose, step.author.body, step.by.body} - {None}:
             continue
         if not (state.matter and state.matter.unit in units_of(step)):
             continue
-        fact = outside_fact(state, earlier.below)
+        fact = outside_fact(state, reckoning.below)
         if not fact or fact.stream != step.stream:
             continue
         if vars(fact.facts).get("code") in {None, case_code} and is_referral_open(
-            earlier, state, fact
+            reckoning, state, fact, before=step
         ):
             return True
     return False
@@ -154,7 +158,13 @@ def changing_decisions(reckoning: Reckoning, season: str, cluster: str) -> Seque
     decisions = (r for r in events if type(r.facts) is dispute.CouncilDecisionIssued)
     members = {unit for unit, _ in rosters(reckoning, season).get(cluster, ())}
     of_members = (r for r in decisions if r.facts.matter.raised_by in members)
-    return sorted((r for r in of_members if r.facts.outcome != "STANDS"), key=lambda r: r.order)
+    return in_day_order(r for r in of_members if _outcome_by_date(reckoning, r) != "STANDS")
+
+
+def _outcome_by_date(reckoning: Reckoning, decision: AnyRecorded) -> str | None:
+    [history] = reckoning.histories([decision.stream]).values()
+    events = [r for r in standing(history) if r.position <= decision.position]
+    return dispute_by_date(reckoning, dispute.Dispute.folded(decision.stream, events)).outcome
 
 
 def moved_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[MovedPlace]:
@@ -189,7 +199,7 @@ def _causes(decisions: Sequence[AnyRecorded], act: Sequence[AnyRecorded]) -> lis
     return containing or [
         ruling
         for ruling in decisions
-        if any(r.order > ruling.order and _obeys(ruling, r) for r in act)
+        if any(is_before(ruling, r) and _obeys(ruling, r) for r in act)
     ]
 
 
@@ -219,7 +229,6 @@ def lost_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[Los
     for member in result.current_members:
         awards = member.award
         for level in result.rules.in_order(filter(awards.stages_in_quota, awards.levels)):
-            reviewed_at = _last_review_position(awards, level)
             ending = endings.get((member.unit, level))
             # An ended nomination still needs attention if the unit is due another award instead.
             needs_attention = not ending or (
@@ -227,16 +236,18 @@ def lost_places(reckoning: Reckoning, season: str, cluster: str) -> Sequence[Los
             )
             if needs_attention and (losses := [*_losses(reckoning, result, awards, level)]):
                 lost_at, latest_loss = losses[-1]
-                if lost_at > reviewed_at:
+                if not _is_reviewed_since(awards, level, lost_at):
                     open_losses.append(latest_loss)
     return open_losses
 
 
-def _last_review_position(awards: award.Award, level: str) -> int:
-    """Return where an award's review was last closed, other than on a complaint; 0 if never."""
+def _is_reviewed_since(awards: award.Award, level: str, loss: AnyRecorded) -> bool:
+    """Return whether an award's review was closed after a loss, other than on a complaint."""
     reviews = (r for r in awards.past if type(r.facts) is award.AwardReviewClosed)
     on_level = (r for r in reviews if r.facts.level == level and not r.facts.complaint)
-    return max(map(_first_position, on_level), default=0)
+    if type(loss.facts) is EnteredInError or (loss.corrects and not loss.makes_room):
+        return any(loss.position < first_position(r) for r in on_level)  # it has no day of its own
+    return any(is_before(loss, r) for r in on_level)
 
 
 def award_due_instead(result: ClusterResult, unit: str, lost_level: str) -> str | None:
@@ -252,8 +263,8 @@ def award_due_instead(result: ClusterResult, unit: str, lost_level: str) -> str 
 
 def _losses(
     reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
-) -> Iterator[tuple[int, LostPlace]]:
-    """Yield (position, loss) for each loss of an award's slot or nomination."""
+) -> Iterator[tuple[AnyRecorded, LostPlace]]:
+    """Yield (event, loss) for each loss of an award's slot or nomination."""
     season, unit = awards.code(1), awards.code(2)  # the stream is award/<season>/<unit>
     steps = awards.verdict_events(level)
     if by_rank := _loss_by_rank(reckoning, result, awards, level):
@@ -262,18 +273,15 @@ def _losses(
         return
     for event in awards.past:
         is_ended = type(event.facts) is award.NominationEnded and event.facts.level == level
-        if is_ended and any(r.order < event.order for r in steps[1:]):
+        if is_ended and any(is_before(r, event) for r in steps[1:]):
             for cause in _causes(changing_decisions(reckoning, season, result.cluster), [event]):
-                yield (
-                    event.position,
-                    LostPlace(unit, level, steps[-1], cause, cause, is_by_rank=False),
-                )
+                yield event, LostPlace(unit, level, steps[-1], cause, cause, is_by_rank=False)
 
 
 def _loss_by_rank(
     reckoning: Reckoning, result: ClusterResult, awards: award.Award, level: str
-) -> tuple[int, LostPlace] | None:
-    """Return (position, loss) if an award lost its slot; None if it has or never had one.
+) -> tuple[AnyRecorded, LostPlace] | None:
+    """Return (event, loss) if an award lost its slot; None if it has or never had one.
 
     Also None unless a council's decision took the slot, or the unit was overtaken or ceased to
     qualify. A slot that only award events moved is not reported.
@@ -298,7 +306,7 @@ def _loss_by_rank(
     # took it away.
     if not losses:
         loss = LostPlace(unit, level, steps[-1], steps[-1], None, is_by_rank=True)
-        return (_first_position(steps[0]), loss) if is_overtaken else None
+        return (steps[0], loss) if is_overtaken else None
     _, move, decision = losses[-1]
     # Ignore award events: a vote or grant that moves a slot is deliberate and needs no warning.
     grounds = [r for r in move.events if not award.Award.owns(r.stream)]
@@ -306,7 +314,9 @@ def _loss_by_rank(
         return None
     cause = decision or grounds[0]
     loss = LostPlace(unit, level, steps[-1], cause, decision, is_by_rank=True)
-    return move.position, loss._replace(is_unfit=is_unfit and not decision)
+    return min(grounds or move.events, key=attrgetter("makes_room")), loss._replace(
+        is_unfit=is_unfit and not decision
+    )
 
 
 def _was_better_placed(
@@ -315,7 +325,8 @@ def _was_better_placed(
     """Return whether at a step of its award a unit held a slot, or was tied and no longer is."""
     season, unit = awards.code(1), awards.code(2)
     for step in reversed(awards.verdict_events(level)):
-        for moment in (_first_position(step), step.on):  # as recorded then, and as dated then
+        for with_errors in (False, True):
+            moment = step.stream, step.position, with_errors
             places_then = _places_at(reckoning, season, cluster, moment).get(level)
             if places_then and (
                 unit in places_then.inside
@@ -348,22 +359,30 @@ def _is_overtaken(result: ClusterResult, unit: str, level: str) -> bool:
 
 @reckoned
 def _places_at(
-    reckoning: Reckoning, season: str, cluster: str, moment: int | date
+    reckoning: Reckoning, season: str, cluster: str, moment: tuple[str, int, bool]
 ) -> Mapping[str, AwardPlaces]:
-    """Return the slots by award, as recorded up to a position or as dated up to a day.
+    """Return the slots by award, as they were just after a step of an award.
 
-    Today's members and quotas are used, so that only points and facts differ from today's.
+    `moment` is the step's stream and position, and whether to go by what was recorded then if an
+    error was corrected since. Today's members and quotas are used, so that only points and facts
+    differ from today's.
     """
     today = cluster_result(reckoning, season, cluster).as_requested
     histories = cluster_histories(reckoning, season, cluster, today.members)
+    step_stream, position, with_errors = moment
+    step = next(r for r in histories[step_stream] if r.position == position)
+    typed_at = first_position(step)
+    since = (r for history in histories.values() for r in history if r.position > typed_at)
+    if with_errors and not any(type(r.facts) is EnteredInError and not r.makes_room for r in since):
+        return {}
     earlier = {}
     for stream, history in histories.items():
-        if isinstance(moment, int):
-            events = [r for r in history if r.position <= moment]
+        if with_errors:
+            later = {r.position for r in history if r.position > typed_at}
         else:
-            events = [r for r in history if not happened_after(r, moment) or _is_declaration(r)]
-        if len(events) < len(history) and not Season.owns(stream):
-            earlier[stream] = events
+            later = {r.position for r in split_at(standing(history), step)[1]}
+        if later and not Season.owns(stream):
+            earlier[stream] = [r for r in history if r.position not in later]
     result = today
     # Later award events alone are ignored, unless the council has changed something by a decision.
     have_facts_changed = not all(map(award.Award.owns, earlier))
@@ -373,13 +392,3 @@ def _places_at(
         )
         result = replace(today, units=past_result.units, guidance=past_result.guidance)
     return result.placing.awards if result.has_places else {}
-
-
-def _is_declaration(event: AnyRecorded) -> bool:
-    """Return whether an event voids another; that is retroactive, whatever its own date."""
-    return type(event.facts) is EnteredInError
-
-
-def _first_position(step: AnyRecorded) -> int:
-    """Return the position at which a step was first recorded, before any correction."""
-    return min(step.corrects.replaced if step.corrects else (), default=step.position)

@@ -8,11 +8,12 @@ from ledger.aggregates.dispute import Dispute, DisputeMatter
 from ledger.aggregates.dispute.terms import OUTCOMES
 from ledger.aggregates.scorecard import Scorecard, SelfScoreSubmitted
 from ledger.journal.journal import Cut
-from ledger.kernel.events import standing
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.projections.day_order import day_keys
 from ledger.questions.disagreements.disputed_facts import declined_referral
 from ledger.questions.disagreements.ending import ending_of
+from ledger.questions.disagreements.figures_by_date import dispute_by_date
 from ledger.questions.disagreements.rulings import describe_outcome
 
 
@@ -53,22 +54,19 @@ def precedents(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
         return ()
     name = _criterion_name(ledger, stream, current.matter, cut)
     reckoning = ledger.reckoning(cut)
+    states = [Dispute.folded(other, history) for other, history in histories.items()]
+    raised = day_keys(state.past[0] for state in states if state.matter)
     cases = []
-    for other, history in histories.items():
-        state = Dispute.folded(other, history)
-        matter = state.matter
+    for stored in states:
+        matter = stored.matter
         if matter is None or matter.kind != current.matter.kind or matter.criterion is None:
             continue
-        if (
-            not current.positions
-            or not state.positions
-            or state.past[0].order >= current.past[0].order
-        ):
+        if raised[stored.past[0].position] >= raised[current.past[0].position]:
             continue
-        if _criterion_name(ledger, other, matter, cut) != name:
+        if _criterion_name(ledger, stored.stream, matter, cut) != name:
             continue
-        decision = state.decision
-        raising = next(r for r in standing(history) if r.position == state.positions[0])
+        state = dispute_by_date(reckoning, stored)
+        decision, raising = state.decision, state.past[0]
         cases.append(
             LikeCase(
                 season=state.code(1),
@@ -85,11 +83,10 @@ def precedents(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 declined=declined_referral(reckoning, state),
                 decided=ending_of(reckoning, state).points if decision else None,
                 reasons=decision.reasons if decision else None,
-                position=state.positions[0],
+                position=raising.position,
             )
         )
-    sort_positions = {r.position: r.stands_at for history in histories.values() for r in history}
-    return tuple(sorted(cases, key=lambda case: -sort_positions[case.position]))
+    return tuple(sorted(cases, key=lambda case: raised[case.position], reverse=True))
 
 
 def _criterion_name(ledger: Ledger, dispute: str, matter: DisputeMatter, cut: Cut) -> str:

@@ -45,6 +45,7 @@ from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.values import ONE_DAY, DocumentRef
 from ledger.projections.cluster_result import ClusterResult, cluster_result, result_of_units_cluster
 from ledger.projections.criteria import with_group
+from ledger.projections.day_order import in_day_order, is_before
 from ledger.projections.reprimand_account import LineCost
 from ledger.questions.disagreements.disputed_facts import (
     RATING_LEVEL_FIELDS,
@@ -54,6 +55,7 @@ from ledger.questions.disagreements.disputed_facts import (
     refunded_reprimands,
     stands_against,
 )
+from ledger.questions.disagreements.figures_by_date import dispute_by_date, split_at
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.ties import open_levels, orders_by_award, tied_units
 from ledger.questions.owed.debt_types import Debt, OwedAct, OwedTold
@@ -167,11 +169,11 @@ class DisputeRemedy:
         return None
 
     def award_at_decision(self, unit: str) -> Award:
-        """Return a unit's awards as of the decision, so that its document's text is stable."""
+        """Return a unit's awards as they stood on the day of the decision."""
         now = self.reckoning.state(Award, self.season, unit)
         if not self.state.decision:
             return now
-        return Award.folded(now.stream, [r for r in now.past if r.order < self.decision.order])
+        return Award.folded(now.stream, split_at(now.past, self.decision)[0])
 
     def outcome_by_points(self, effects: Sequence[Effect]) -> Outcome:
         """Return the outcome of a decision that sets points and names no outcome.
@@ -252,7 +254,11 @@ class DisputeRemedy:
     def outcome_says(self) -> str:
         """Return what the last decision did, in Vietnamese words that follow «Hội đồng»."""
         is_partial = self.is_partial(self.last_ruling)
-        return ACCEPTED_IN_PART if is_partial else OUTCOMES[self.decision.facts.outcome]
+        return (
+            ACCEPTED_IN_PART
+            if is_partial
+            else OUTCOMES[(self.state.decision or self.decision.facts).outcome]
+        )
 
     def _gains(self, effects: Sequence[Effect]) -> dict[str, Decimal]:
         """Return by criterion the points that a decision adds to the unit; negative for a cut."""
@@ -340,7 +346,7 @@ class DisputeRemedy:
     @property
     def last_ruling(self) -> Ruling:
         """The latest decision, as a `Ruling`."""
-        facts = self.decision.facts
+        facts = self.state.decision or self.decision.facts
         return Ruling(facts.outcome, facts.effects, chosen=facts.chosen, level=facts.chosen_level)
 
     @property
@@ -392,13 +398,13 @@ class PointsRemedy(DisputeRemedy):
         """Return the body that forwarded a refunded reprimand, while that is in force."""
         if not self.state.awaits or self._is_fact_void:
             return None
-        papers = refunded_reprimands(self.reckoning, self.state, self.decision.facts.effects)
+        papers = refunded_reprimands(self.reckoning, self.state, self.last_ruling.effects)
         batches = self.reckoning.events_at([paper.forwarded for paper in papers])
         return next((body_of(r) for r in batches if r.whose == self.state.awaits), None)
 
     def debts(self, debt: NewDebt, body: OwedTold) -> Iterator[Debt]:
         """Yield a debt for each of the body's reprimands whose whole cost was given back."""
-        for paper in refunded_reprimands(self.reckoning, self.state, self.decision.facts.effects):
+        for paper in refunded_reprimands(self.reckoning, self.state, self.last_ruling.effects):
             if self.reckoning.events_at([paper.forwarded])[0].whose == body.code:
                 arguments = {"season": paper.season, "batch": paper.batch, "code": paper.code}
                 arguments["units"] = paper.unit
@@ -865,7 +871,7 @@ class NominationRemedy(ChoiceRemedy):
         missing = []
         for unit, level in self._nominees(self.last_ruling):
             steps = self.reckoning.state(Award, self.season, unit).verdict_events(level)
-            if not any(step.order > self.decision.order for step in steps):
+            if not any(is_before(self.decision, step) for step in steps):
                 missing.append((unit, level))
         return missing
 
@@ -953,6 +959,7 @@ def remedy_of(
     leaders: Leaders, cluster: str | None, state: Dispute, matter: DisputeMatter
 ) -> DisputeRemedy:
     """Return the remedy that fits a disagreement."""
+    state = dispute_by_date(leaders.reckoning, state)
     fact = outside_fact(state, leaders.reckoning.below)
     kind = _kind_for_fact(leaders.reckoning, state, matter, fact) if fact else matter.kind
     return REMEDIES[kind](leaders, cluster, state, matter, fact=fact)
@@ -999,9 +1006,7 @@ def nomination_act(
 ) -> OwedAct:
     """Return the act that nominates a unit, at the conference of the cluster's last nomination."""
     members = cluster_result(reckoning, season, cluster).current_members if cluster else ()
-    steps = sorted(
-        (r for member in members for r in member.award.verdict_events()), key=lambda r: r.order
-    )
+    steps = in_day_order(r for member in members for r in member.award.verdict_events())
     meetings = [stream for r in steps if (stream := vars(r.facts).get("meeting"))]
     meeting = {"meeting": meetings[-1].rpartition("/")[2]} if meetings else {}
     return OwedAct("award.nominate", {"unit": unit, "level": level} | meeting)

@@ -34,6 +34,7 @@ from ledger.projections.cluster_result import ClusterResult, cluster_histories
 from ledger.projections.history import units_of
 from ledger.questions.awarding.award_state import state_pairs
 from ledger.questions.awarding.effect_table import effect_table
+from ledger.questions.disagreements.figures_by_date import split_at
 from ledger.questions.disagreements.handovers import FollowUp, Handover, follow_ups, handovers
 from ledger.questions.disagreements.leaders import Leaders
 from ledger.questions.disagreements.remedies import (
@@ -141,7 +142,7 @@ def ruling_of(
         return None
     remedy = remedy_in(reckoning, state, matter, cluster, reckoning.valid_on or ledger.today())
     if state.decision:
-        return _recorded_ruling(ledger, remedy, cluster)
+        return _recorded_ruling(remedy, cluster)
     motion = state.ballot.motion if state.ballot and state.ballot.ballot.has_passed else None
     if motion and motion.points is not None:
         return _forecast_voted_points(remedy, cluster, motion.points)
@@ -178,29 +179,40 @@ def decided_ruling(ledger: Ledger, season: str, code: str, cut: Cut) -> RulingVi
     return ruling_of(ledger, reckoning, state, cluster)
 
 
-def _recorded_ruling(ledger: Ledger, remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
+def _recorded_ruling(remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingView:
     """Return the effects of a decision, by comparing the cluster with and without its events."""
     reckoning, decision, result = remedy.reckoning, remedy.decision, cluster.result
     histories = {
         **cluster_histories(reckoning, remedy.season, result.cluster, result.members),
         **reckoning.histories([Cluster.stream_id(result.cluster)]),
     }
-    events = (event for history in histories.values() for event in standing(history))
+    later = [
+        event
+        for history in histories.values()
+        for event in split_at(standing(history), decision)[1]
+    ]
     # If the decision was corrected, its events may name a replaced version as their cause.
     versions = {decision.position, *(decision.corrects.replaced if decision.corrects else ())}
     parts = [
         event
-        for event in sorted(events, key=lambda event: event.position)
-        if event.causation in versions
-        or (vars(event.facts).get("dispute") == decision.stream and event.order > decision.order)
+        for event in sorted(later, key=lambda event: event.position)
+        if event.causation in versions or vars(event.facts).get("dispute") == decision.stream
     ]
     before, after = cluster, cluster
     if parts and decision.position > reckoning.cut.position:  # a dry run, not yet stored
         before = SupposedCluster(reckoning.supposing(), remedy.season, remedy.unit)
     elif parts:
-        at_decision = ledger.reckoning(Cut(parts[-1].position, reckoning.valid_on))
-        before = SupposedCluster(at_decision, remedy.season, remedy.unit, without=parts)
-        after = SupposedCluster(at_decision, remedy.season, remedy.unit)
+        # The registers that the decision was entered into are needed, whatever their days.
+        omitted = [
+            event
+            for event in later
+            if not (Season.owns(event.stream) or Cluster.owns(event.stream))
+            or event.position > decision.position
+        ]
+        before = SupposedCluster(reckoning, remedy.season, remedy.unit, without=omitted)
+        own = {part.position for part in parts}
+        others = [event for event in omitted if event.position not in own]
+        after = SupposedCluster(reckoning, remedy.season, remedy.unit, without=others)
     ruling, body = remedy.last_ruling, decision.facts.referred_to
     return _view(remedy, ruling, parts=parts, body=body, before=before, after=after.result)
 

@@ -26,7 +26,9 @@ from ledger.aggregates.dispute import Dispute, PositionStated
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import CENT, Points, Value, viet
+from ledger.projections.day_order import in_day_order, is_before
 from ledger.projections.eligibility import build_unit_case as case_of
+from ledger.questions.disagreements.figures_by_date import dispute_by_date
 from ledger.questions.disagreements.remedies import DisputeRemedy, UpheldScenario
 from ledger.questions.disagreements.rulings import remedy_in, simulate_commands
 from ledger.questions.disagreements.supposed_cluster import Lines, SupposedCluster
@@ -128,8 +130,8 @@ def proposed_figures(dispute: Dispute, standing: Decimal) -> Iterator[tuple[Deci
     motion = dispute.ballot.motion if dispute.ballot else None
     statements = (
         event
-        for event in dispute.past
-        if dispute.opening_event and event.order > dispute.opening_event.order
+        for event in in_day_order(dispute.past)
+        if dispute.opening_event and is_before(dispute.opening_event, event)
     )
     proposals = {
         statement.facts.stated_by: statement.facts.points
@@ -164,10 +166,11 @@ def pending_claims(
             continue
         unit, criterion = matter.unit or "", matter.criterion or ""
         figure = cluster.figure(unit, criterion)
-        voted_points = _voted_for(other, figure)
+        by_date = dispute_by_date(reckoning, other)
+        voted_points = _voted_for(by_date, figure)
         ends: list[Decimal] = []
         if figure is not None:
-            candidates = _possible_ends(other, figure, voted_points)
+            candidates = _possible_ends(by_date, figure, voted_points)
             ends = _allowed_points(cluster, unit, criterion, candidates)
         # More points are good for the disputed unit if they are its own, and bad if a rival's.
         best, worst = (max, min) if unit == this_matter.unit else (min, max)
@@ -198,6 +201,7 @@ def stake_of(
     """Return the stake of an open disagreement; `trial_points` is one more figure to include."""
     if (matter := dispute.matter) is None or dispute.is_closed:
         return DisputeStake()
+    dispute = dispute_by_date(reckoning, dispute)
     season, unit = dispute.code(1), matter.unit or matter.raised_by
     cluster = cluster or SupposedCluster(reckoning, season, unit)
     claims = pending_claims(reckoning, dispute, cluster)

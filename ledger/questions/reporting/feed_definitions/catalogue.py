@@ -33,7 +33,7 @@ VERSIONS = {
     "scores": 1,
     "standings": 2,
     "eligibility": 2,
-    "disagreements": 1,
+    "disagreements": 2,
     "awards": 3,
     "units": 1,
     "clusters": 1,

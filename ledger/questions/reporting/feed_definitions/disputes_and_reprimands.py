@@ -24,6 +24,7 @@ from ledger.ledger import Ledger
 from ledger.projections.past import TableSnapshot
 from ledger.projections.reprimand_account import DeductedBy
 from ledger.questions.disagreements.ending import ENDINGS, ending_of, points_returned
+from ledger.questions.disagreements.figures_by_date import dispute_by_date
 from ledger.questions.reporting.feed_definitions import sql_fragments as sql
 from ledger.questions.reporting.feed_definitions.declaration import (
     DELETED,
@@ -60,21 +61,22 @@ from ledger.questions.scoring.reprimands import reprimands_in
 def _add_endings(
     ledger: Ledger, connection: Connection[Any], rows: list[RawRow], source: TableSnapshot
 ) -> None:
-    """Add how and when each disagreement ended, and the points that it gave back."""
+    """Add each disagreement's points by date, its ending, and the points that it gave back."""
     reckoning = reckoning_on(ledger, connection, source)
     live_rows = [row for row in rows if row["stage"]]  # the others are deletions
     histories = reckoning.histories([*{stream for row in live_rows for stream in row["on_line"]}])
     states = {stream: Dispute.folded(stream, history) for stream, history in histories.items()}
     for row in live_rows:
         stream = Dispute.stream_id(row["season"], row["code"])
-        ending = ending_of(reckoning, states[stream])
+        state = dispute_by_date(reckoning, states[stream])
+        ending = ending_of(reckoning, state)
         refunds = points_returned(reckoning, (states[other] for other in row["on_line"]))
         days_open = max((ending.on - row["raised_on"]).days, 0) if ending.on else None
         # Show the council's outcome only if that is how the present round ended.
-        outcome = row["outcome"] if row["outcome"] == ending.code else None
+        outcome = state.outcome if state.outcome == ending.code else None
         row.update(
             ending=ending.code, ended_on=ending.on, days=days_open, outcome=outcome,
-            points_returned=refunds.get(stream),
+            points_returned=refunds.get(stream), figure=state.figure, claimed=state.claimed,
         )  # fmt: skip
 
 
@@ -131,6 +133,7 @@ DISAGREEMENTS = declare_feed(
     # A voided disagreement's row has lost its unit, so it is sent whatever the cluster filter.
     # It has lost its criterion too, so all of the season's rows about criteria are sent again.
     # `d` is the dispute, `p` the scorecard of the unit that raised it, and `k` the disputed one.
+    # Any event on that one (`s`) may be a late entry that changes the disputed points.
     select=f"""{sql.CARDS}, {sql.OBJECTED}, lines as materialized (
         select season, code, max(position) over line as moved,
           array_agg('dispute/' || season || '/' || code) over line as on_line
@@ -143,7 +146,8 @@ DISAGREEMENTS = declare_feed(
       select d.season, d.code, stage, round, d.kind, raised_by, d.unit, d.criterion, figure,
         claimed, escalated_by_role, outcome, raised_on, settled_on, escalated_on, decided_on,
         notified_on, l.on_line,
-        greatest(l.moved, v.moved, p.moved, k.moved, k.corrected, o.moved, e.moved) as position,
+        greatest(l.moved, v.moved, p.moved, k.moved, k.corrected, o.moved, e.moved, s.position)
+          as position,
         {sql.SEASON_COLUMNS_SQL}, settled_by, o.objected_by,
         p.unit_name as raised_by_name, p.cluster, p.cluster_name, {sql.criteria_set_columns("k")},
         case when d.unit is not null then k.unit_name end as unit_name,
@@ -153,6 +157,7 @@ DISAGREEMENTS = declare_feed(
       left join {sql.objectors("stream")} on o.stream = 'dispute/' || d.season || '/' || d.code
       left join errors e on e.stream = 'dispute/' || d.season || '/' || d.code
       join lines l on l.season = d.season and l.code = d.code
+      left join {{at}}score s on s.season = d.season and s.unit = d.unit and d.criterion is not null
       left join voided v on v.season = d.season and d.criterion is not null
       {sql.criterion_join("k", "d.criterion")}
       where {sql.in_season("d")} and ({sql.CLUSTER_FILTER} or e.moved is not null)""",
