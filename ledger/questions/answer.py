@@ -109,6 +109,8 @@ class RevisionView:
     """Whether the correction changed points or a count, or whom they belong to."""
     is_late: bool = False
     """Whether nothing was wrong: the event was only replayed after a late document was inserted."""
+    late_entry: int | None = None
+    """The position of that late document's event."""
 
 
 @dataclass(unsafe_hash=True, kw_only=True)
@@ -156,6 +158,8 @@ class EventTold:
     """Set if a correction recorded this event to replace another."""
     inserted_at: int | None = None
     """Set if the event was entered late, at `recorded_at`: the position that it sorts after."""
+    typed_late: bool = False
+    """Whether it was inserted or, in a history, typed after an entry of a later day."""
     revisions: tuple[RevisionView, ...] = ()
     """The corrections that changed this event or reassigned it to another unit, oldest first."""
     replaced_by: int | None = None
@@ -163,7 +167,7 @@ class EventTold:
 
     @property
     def order(self) -> tuple[int, int]:
-        """Return the key that sorts events in the order they happened, not the order of entry."""
+        """Return the key that sorts events in stored order; see `Recorded.order`."""
         if self.corrects and self.topic != EnteredInError.topic:
             return self.corrects.stands_at, self.position
         return self.inserted_at or self.position, self.position
@@ -342,6 +346,7 @@ def view_fields(recorded: AnyRecorded, voided_by: int | None) -> dict[str, Any]:
     fields["implied"] = bool(payload.get("implied"))
     fields["is_own_loss"] = lowers_points(facts) if fields["conflict"] else False
     fields["voided_by"] = voided_by
+    fields["typed_late"] = bool(fields["inserted_at"])
     return fields
 
 
@@ -363,6 +368,7 @@ def _revision_view(revision: Revision) -> RevisionView:
         position=event.position,
         recorded_at=event.recorded_at,
         is_late=event.makes_room,
+        late_entry=revision.late_entry.position if revision.late_entry else None,
         by=_author_view(corrector.person, corrector.body, corrector.role, event.regulation),
         says=revision.says,
         moves_figure=revision.moves_figure,

@@ -109,8 +109,8 @@ def test_no_place_is_told_that_a_unit_held_only_by_the_order_of_typing(office):
         "suất" in text.removesuffix(says) for _, text, _ in paper_rows(ledger, "2024", A)
     )
     [unit] = (one for one in outcome_changes(ledger, "2024").units if one.unit == A)
-    told = [act.effect for act in unit.acts if act.events[0].on > december(2)]
-    assert [says.startswith("suất có đổi lúc vào sổ") for says in told] == [True, True]
+    [act] = (act for act in unit.acts if act.events[0].on > december(2))
+    assert act.events[0].on == december(4)
 
 
 def test_a_cut_that_a_late_paper_made_smaller_is_no_cause(office):

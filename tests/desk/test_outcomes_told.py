@@ -159,9 +159,10 @@ def test_the_awards_of_a_regulation_that_no_longer_applies_keep_their_names(offi
     ).position  # fmt: skip
     notify(office)
     office.put("event.declare-error", STANDING, position=adopted, reason="Ghi nhầm")
-    override, signal = signals(office.stand.ledger, "2024").signals
-    assert override.signal == "OVERRIDE"
-    assert signal.at_stake.startswith("Đủ điều kiện đến: Cờ")
+    [signal] = signals(office.stand.ledger, "2024").signals
+    assert (signal.signal, signal.strength) == ("OVERRIDE", "STRONG")
+    [unit] = outcome_changes(office.stand.ledger, "2024").units
+    assert unit.acts[-1].effect.startswith("đủ điều kiện đến: Cờ")
 
 
 def test_a_place_that_a_rival_s_row_of_the_same_paper_gave_is_told_with_that_row(office, at_desk):

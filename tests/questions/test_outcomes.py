@@ -224,7 +224,7 @@ def test_a_rival_s_raise_decides_a_lost_place_even_if_the_quota_paper_is_typed_l
 
 @pytest.mark.parametrize("typed", [0, 1, 2])
 def test_a_quota_paper_older_than_the_first_score_decides_nothing_whenever_it_is_typed(typed):
-    played, cuts = Played(A=880, B=875, C=870), []
+    played, cuts = Played(is_dated=True, A=880, B=875, C=870), []
     for n in range(3):
         if n == typed:
             played.quotas(date(2024, 11, 15), CITY_MERIT=1)
@@ -233,11 +233,12 @@ def test_a_quota_paper_older_than_the_first_score_decides_nothing_whenever_it_is
     assert deciding(played, "FIRST_SCORE") == {"A": cuts, "B": cuts}
 
 
-def test_a_quota_paper_that_replaces_another_is_a_step_though_it_is_dated_back():
-    played = Played(A=880, B=875, C=870)
+@pytest.mark.parametrize("day", [date(2024, 11, 16), date(2024, 12, 7)])
+def test_a_quota_paper_that_replaces_another_is_a_step_if_it_is_dated_after_the_scores(day):
+    played = Played(is_dated=True, A=880, B=875, C=870)
     played.quotas(date(2024, 11, 15), CITY_MERIT=1)
-    played.quotas(date(2024, 11, 16), replaces=played.position, CITY_MERIT=2)
-    assert deciding(played, "FIRST_SCORE") == {"B": [played.position]}
+    played.quotas(day, replaces=played.position, CITY_MERIT=2)
+    assert deciding(played, "FIRST_SCORE") == ({"B": [played.position]} if day.month == 12 else {})
 
 
 def test_the_meeting_s_change_decides_and_not_the_agreement_that_made_it_count():

@@ -110,7 +110,7 @@ class TimelineRow(NamedTuple):
 class TimelineMonth(NamedTuple):
     """A month, or a run of months that have no visible rows. Rows are ordered latest first.
 
-    `folded_rows` holds the collapsed rows, and `events` all events in recording order.
+    `folded_rows` holds the collapsed rows, and `events` all events in the order of their days.
     """
 
     first: date

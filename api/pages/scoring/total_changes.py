@@ -82,6 +82,8 @@ def total_changes_of(
 
 def _was_in_force(notice: EventTold, event: EventTold) -> bool:
     """Return whether a notice came before `event`, and had not been voided by then."""
-    # `order` sorts events as they happened; a late or corrected one sorts at an earlier position.
+    # `order` puts a late or corrected event at an earlier position.
     sort_position, _ = event.order
-    return notice.order < event.order and (not notice.voided_by or sort_position < notice.voided_by)
+    has_days = notice.dated and event.dated and notice.on != event.on
+    is_earlier = notice.on < event.on if has_days else notice.order < event.order
+    return is_earlier and (not notice.voided_by or sort_position < notice.voided_by)

@@ -316,7 +316,7 @@ class AnswerFormatter:
 
     def _later_history(self, event: EventTold) -> Iterator[str]:
         """Yield whether an event was entered late, replayed, corrected, voided or objected to."""
-        if event.inserted_at:
+        if event.typed_late:
             yield tr(
                 "Ghi muộn, ngày {day}.", day=event.first_recorded_at.astimezone(VIETNAM).date()
             )
@@ -360,6 +360,8 @@ class AnswerFormatter:
                 heading + source_suffix(None, [revision.position]),
                 self.show_all and f"{moment:%H:%M:%S}, {revision.by.person}",
                 old_facts and tr("trước đó ghi {facts}", facts=old_facts),
+                revision.late_entry
+                and tr("vì ghi muộn sự kiện {event}", event=revision.late_entry),
                 reason and tr("lý do: {reason}", reason=reason),
             )
 

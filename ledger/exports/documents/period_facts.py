@@ -25,6 +25,7 @@ from ledger.kernel.events import Event
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
+from ledger.projections.day_order import in_day_order
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.award_views import AwardTold
 from ledger.questions.disagreements.dispute_list import DisputeRow, disputes
@@ -194,7 +195,7 @@ def _work(ledger: Ledger, cluster_year: YearTold, until: date) -> Iterator[Event
     """Yield the documents, models and activities up to a day that still count."""
     entries = (*cluster_year.documents, *cluster_year.models, *cluster_year.activities)
     counting = [entry.position for entry in entries if not (entry.voided_by or entry.replaced_by)]
-    for recorded in sorted(ledger.journal.events_at(counting), key=lambda r: r.order):
+    for recorded in in_day_order(ledger.journal.events_at(counting)):
         facts = recorded.facts
         if (facts.held_on if isinstance(facts, ActivityHeld) else recorded.on) <= until:
             yield facts

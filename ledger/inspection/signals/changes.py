@@ -31,6 +31,7 @@ from ledger.kernel.actors import Role
 from ledger.kernel.events import AnyRecorded, Recorded
 from ledger.kernel.values import SCALE, DocumentRef
 from ledger.projections.cluster_result import MemberResult
+from ledger.projections.day_order import in_day_order, is_before
 from ledger.projections.entry_keys import EntryKey
 from ledger.projections.reprimand_account import Account, DeductedBy
 from ledger.questions.answer import documents_of
@@ -47,7 +48,7 @@ class ScoreChange(NamedTuple):
     `is_deduction`: it is for a valid reprimand. `is_judged`: it is the reviewer's own judgement,
     neither for a reprimand nor its reversal. `is_prompted`: it was made at the meeting, by the
     council on a dispute, or after the unit's explanation or disagreement on the criterion.
-    `is_late`: it is judged, unprompted, and recorded after the result was first notified.
+    `is_late`: it is judged, unprompted, and made after the result was first notified.
     `is_explained`: it has a reason, even an erased one, or a document.
     """
 
@@ -245,19 +246,21 @@ def unit_record(
     cluster: str,
     left: bool,
     papers: Sequence[Listed],
-    first_disputes: Mapping[str, int],
+    first_disputes: Mapping[str, AnyRecorded],
     reasoned_commands: Collection[object] = (),
 ) -> UnitRecord:
     """Return the record of a member that has a self-score.
 
     `papers` are the reprimands that name the unit. `first_disputes` has
-    for a line the position of the unit's first disagreement on it. `reasoned_commands` are the
+    for a line the unit's first disagreement on it. `reasoned_commands` are the
     commands whose author gave a reason on the check page.
     """
     card, rules = member.card, member.rules
     facts = member.facts._replace(points=None, zero=False)
     self_score, *since = (event for event in card.past if event.position >= card.submitted_at)
-    notice = next((event for event in since if type(event.facts) is ResultNotified), None)
+    notice = next(
+        (event for event in in_day_order(since) if type(event.facts) is ResultNotified), None
+    )
     # An early decision counts on top of a self-score that was sent after it.
     earlier = (event for event in card.past if event.position < card.submitted_at)
     early = [event for event in earlier if is_early_decision(event.facts)]
@@ -266,15 +269,15 @@ def unit_record(
     unit_papers = tuple(_unit_papers(card, papers))
     deductions = (deduction for paper in unit_papers for deduction in paper.deductions)
     deducted_lines = {(cost.position, code) for cost in deductions for code in cost.criteria}
-    spoke_at = _first_statements(card, since, first_disputes)
+    statements = _first_statements(card, since, first_disputes)
     reviewers = {Role.HEAD, Role.DEPUTY} if rules.scoring.review else {Role.STANDING_BODY}
     changes = []
     for event, criterion, before, after in moves:
         is_deduction = (event.position, criterion) in deducted_lines
         by_hand = type(event.facts) in {CriterionScored, CriterionAdjusted}
         is_judged = by_hand and event.author.role in reviewers and not is_deduction
-        is_prompted = _is_prompted(event, spoke_at.get(criterion))
-        is_after_notice = notice is not None and event.position > notice.position
+        is_prompted = _is_prompted(event, statements.get(criterion))
+        is_after_notice = notice is not None and is_before(notice, event)
         change = ScoreChange(
             event=event,
             criterion=criterion,
@@ -298,13 +301,13 @@ def unit_record(
     )  # fmt: skip
 
 
-def _is_prompted(event: AnyRecorded, spoke_at: int | None) -> bool:
+def _is_prompted(event: AnyRecorded, first_statement: AnyRecorded | None) -> bool:
     """Return whether a change was made at the meeting, on a dispute, or after the unit spoke."""
     facts = event.facts
     return (
         (type(facts) is CriterionAdjusted and facts.is_of_meeting)
         or (type(facts) is CouncilScoreDetermined and facts.dispute is not None)
-        or (spoke_at is not None and spoke_at < event.stands_at)
+        or (first_statement is not None and is_before(first_statement, event))
     )
 
 
@@ -340,18 +343,17 @@ def _unit_papers(card: Scorecard, papers: Sequence[Listed]) -> Iterator[UnitRepr
 
 
 def _first_statements(
-    card: Scorecard, events: Iterable[AnyRecorded], first_disputes: Mapping[str, int]
-) -> dict[str, int]:
-    """Return by line the position of the unit's first explanation or disagreement on it."""
-    first = dict(first_disputes)
-    for event in events:
-        if type(event.facts) is ExplanationGiven:
-            code = event.facts.criterion
-            first[code] = min(event.stands_at, first.get(code, event.stands_at))
-    for code, position in [*first.items()] if card.groups else ():
+    card: Scorecard, events: Iterable[AnyRecorded], first_disputes: Mapping[str, AnyRecorded]
+) -> dict[str, AnyRecorded]:
+    """Return by line the unit's first explanation or disagreement on it."""
+    statements = [*first_disputes.items()]
+    statements += ((r.facts.criterion, r) for r in events if type(r.facts) is ExplanationGiven)
+    first: dict[str, AnyRecorded] = {}
+    for code, event in statements:
         # Speaking about a group is speaking about its criteria, and its figure may answer for one.
-        for other in (*codes_below(card.groups, code), *enclosing_groups(card.groups, code)):
-            first[other] = min(position, first.get(other, position))
+        for line in (code, *codes_below(card.groups, code), *enclosing_groups(card.groups, code)):
+            if line not in first or is_before(event, first[line]):
+                first[line] = event
     return first
 
 

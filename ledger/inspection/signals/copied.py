@@ -15,6 +15,7 @@ from ledger.aggregates.criteria import Criterion
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.self_scores import ComparableSelfScore
 from ledger.inspection.signals.view import SignalFigure, SignalKind, SignalView
+from ledger.projections.day_order import day_keys
 
 COPIED = SignalKind(
     "COPIED",
@@ -114,7 +115,8 @@ def _closest_pairs(
 def _as_marks(leaves: Sequence[Criterion], units: Sequence[ComparableSelfScore]) -> Iterator[_Form]:
     """Yield the self-scores that have enough partial marks, the oldest first."""
     numbers: dict[tuple[str, Decimal | None], int] = {}
-    for unit in sorted(units, key=lambda unit: unit.self_score.order):
+    keys = day_keys(unit.self_score for unit in units)
+    for unit in sorted(units, key=lambda unit: keys[unit.self_score.position]):
         marks, partial = set(), set()
         for leaf in leaves:
             points = unit.points.get(leaf.code)

@@ -3,15 +3,16 @@
 A signal points an inspector to a suspicious pattern. For example, a unit is notified of its
 result, then a reviewer adds points that lift it over an award's threshold or cost a rival its
 quota slot. A "step" is a command that changed the unit's points or outcome. A "baseline" is the
-outcome as known at the unit's first score, at the notice of its result, or when its cluster agreed
+outcome at the unit's first score, at the notice of its result, or when its cluster agreed
 the scores. A "stake" is what some points decide. A "line" is one criterion of a scorecard.
 
 After the notice, steps are grouped by who made them and why (their `Weight`), and each group is
 compared with the baselines. Before it, changing outcomes is what a review is for, so only raises
 that end just above a threshold are strong. Points count net for each line. A crossing that only
 the sum of all changes explains is `routine` and is listed last, so that honest reviews do not push
-other signals down. A crossing that other signals report is left out; after the notice only if the
-signal BACKDATED does, which also reports timing.
+other signals down. A crossing before the notice is left out if other signals report it.
+
+Only valid documents count, at their own days. Corrections and voidings are reported by OVERRIDE.
 """
 
 from collections import Counter, defaultdict
@@ -25,7 +26,6 @@ from ledger.aggregates.scorecard import (
     LOCKED_STAGES,
     CriterionAdjusted,
     CriterionScored,
-    ReprimandApplied,
     Scorecard,
     ScoresAgreed,
 )
@@ -49,7 +49,7 @@ from ledger.inspection.signals.view import (
     Stake,
 )
 from ledger.kernel.bilingual import join_messages
-from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.events import AnyRecorded
 from ledger.questions.awarding.outcome_changes import differences
 from ledger.questions.awarding.outcomes import AwardOutcome, Baseline, OutcomeHistory, OutcomeStep
 from ledger.questions.quotations import (
@@ -70,7 +70,6 @@ NEAR = 2
 """A total within this many points of a threshold, on a scale of 1000, is near it."""
 LEAST_RAISE = 5
 """The smallest raise, on a scale of 1000, that can be strong if another unit made it."""
-_OF_ONE_LINE = (CriterionAdjusted, CriterionScored, ReprimandApplied)
 _AFTER_NOTICE = phrase("sau khi đã thông báo kết quả")
 _AFTER_AGREEMENT = phrase("sau khi đã thống nhất điểm")
 _WHEN: Mapping[Weight, str] = {
@@ -181,7 +180,7 @@ def _effect(
     if first is None:
         return None
     # The outcome differs only from a later baseline, so measure again from there.
-    later_steps = [step for step in steps if step.position > first.position]
+    later_steps = [step for step in steps if step.when > first.when]
     return _effect(record, history, later_steps, [*filter(differs_from, baselines)])
 
 
@@ -191,13 +190,9 @@ def _stake(
     """Return what the `net` points that remain of some steps decide for the unit.
 
     If the steps' score changes add up to `net`, the outcome is recomputed without those events. A
-    new self-score, a voiding or a correction cannot be left out, so `net` is subtracted instead.
+    new self-score cannot be left out, so `net` is subtracted instead.
     """
-    positions = {
-        record.current_position(event)
-        for step in steps
-        for event in _events_on(record, unit.code, step)
-    }
+    positions = {event.position for step in steps for event in _events_on(record, unit.code, step)}
     changes = [change for change in unit.changes if change.position in positions]
     if unit.net_by_criterion(changes) == net:
         return record.stakes.of_changes(unit, changes)
@@ -230,7 +225,7 @@ def _effect_signal(
     """Return the signal for an effect, citing the steps that decided it."""
     code = history.unit
     own_steps, others = _deciding_steps(record, history, effect)
-    steps = sorted((*own_steps, *others), key=attrgetter("position")) or effect.steps
+    steps = sorted((*own_steps, *others), key=attrgetter("when")) or effect.steps
     events = [r for step in steps for r in _events_on(record, code, step)]
     points = sum(effect.net_points.values(), NO_POINTS) if own_steps else NO_POINTS
     stake, gains = _describe_stake(
@@ -243,10 +238,7 @@ def _effect_signal(
 
     figures = [*_line_figures(record, code, events)]
     before, after = steps[0].total_before, steps[-1].total_after
-    # Totals are not quoted if a correction has changed the events' numbers since.
-    last_event = steps[-1].events[-1]
-    is_outdated = any(record.is_refigured(event, since=last_event) for event in events)
-    if before is None or after is None or before == after or is_outdated:
+    if before is None or after is None or before == after:
         totals, points = None, NO_POINTS
     else:
         totals = before, after
@@ -257,7 +249,7 @@ def _effect_signal(
         _sentence(record.names[code], points, when, totals, stake),
         cluster=record.code,
         units=[code],
-        positions=map(record.current_position, events),
+        positions=(event.position for event in events),
         strong=strong,
         points=points,
         stake=stake._replace(figures=tuple(f for f in stake.figures if f.part == "MARK")),
@@ -270,26 +262,18 @@ def _timing_phrase(history: OutcomeHistory, weight: Weight, steps: Sequence[Outc
     when = _WHEN[weight]
     if when == _AFTER_NOTICE and not any(step.is_after_notice for step in steps):
         agreement = history.baseline("AGREEMENT")
-        if agreement and agreement.position < steps[-1].position:
+        if agreement and agreement.when < steps[-1].when:
             return _AFTER_AGREEMENT
     return when
 
 
 def _cause_phrase(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]) -> str:
     """Return a clause naming the last decisive step; empty if it just set the unit's points."""
-    # `max` returns the first best item, so `reversed` makes it the last step that qualifies.
-    cause = max(reversed(steps), key=lambda step: step.changed_outcome or not step.corrector)
+    # `max` returns the first best item, so `reversed` makes it the last event that qualifies.
     last = max(
-        reversed(_events_on(record, unit, cause)),
+        reversed(_events_on(record, unit, steps[-1])),
         key=lambda r: r.facts.nature != "DERIVED" and not vars(r.facts).get("implied"),
     )
-    if cause.corrector:
-        return phrase(
-            ", do {role} sửa chỗ ghi nhầm",
-            role=phrase(cause.corrector.role.called(record.rules.names)),
-        )
-    if type(last.facts) is EnteredInError:
-        return phrase(", do một việc bị tuyên bố ghi nhầm")
     if type(last.facts) not in {CriterionScored, CriterionAdjusted}:
         return phrase(", qua việc «{event}»", event=event_name(last.facts))
     scored_unit = Scorecard.part(last.stream, "unit")
@@ -303,12 +287,10 @@ def _cause_phrase(record: ClusterRecord, unit: str, steps: Sequence[OutcomeStep]
 def _line_figures(
     record: ClusterRecord, code: str, events: Sequence[AnyRecorded]
 ) -> Iterator[SignalFigure]:
-    """Yield the points that some events set on a unit's lines, then those that they made void."""
-    positions = {*map(record.current_position, events)}
+    """Yield the points that some events set on a unit's lines."""
+    positions = {event.position for event in events}
     if unit := record.units.get(code):
         yield from unit.figures(c for c in unit.changes if c.position in positions)
-    for event in events:
-        yield from _voided_figures(record, event)
 
 
 def _is_undone(record: ClusterRecord, unit: str, step: OutcomeStep) -> bool:
@@ -350,24 +332,6 @@ def _describe_stake(
     return stake, any(is_gain for is_gain, _ in changes)
 
 
-def _voided_figures(record: ClusterRecord, event: AnyRecorded) -> Iterator[SignalFigure]:
-    """Yield a line's points before and after the change that an event declared an error."""
-    if type(event.facts) is not EnteredInError or not Scorecard.owns(event.stream):
-        return
-    for change in record.histories[event.stream]:
-        if change.position == event.facts.position and isinstance(change.facts, _OF_ONE_LINE):
-            before = getattr(change.facts, "before", None)  # first points have none
-            for when, value in (("trước", before), ("sau", change.facts.after)):
-                if value is not None:
-                    yield SignalFigure(
-                        name=f"Điểm tiêu chí {change.facts.criterion} {when} việc ghi nhầm",
-                        value=value,
-                        position=change.position,
-                        unit=unit_of(change),
-                        criterion=change.facts.criterion,
-                    )
-
-
 def _points_by_line(steps: Sequence[OutcomeStep]) -> Mapping[str, Decimal]:
     """Return the points that some steps gave each line."""
     gains: dict[str, Decimal] = defaultdict(lambda: NO_POINTS)
@@ -386,7 +350,7 @@ def _has_lasting_effect(
     (other than a nomination), or removed one that it has lost.
     """
     balance: Counter[tuple[str, str]] = Counter()
-    for step in (step for step in steps if step.position > since.position):
+    for step in (step for step in steps if step.when > since.when):
         balance.update(_outcome_traits(step.after))
         balance.subtract(_outcome_traits(step.before))
     before, now = _outcome_traits(since.outcome), _outcome_traits(history.outcome)

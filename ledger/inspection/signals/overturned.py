@@ -21,6 +21,7 @@ from ledger.inspection.signals.view import (
     SignalKind,
     SignalView,
 )
+from ledger.projections.day_order import is_before
 from ledger.rulebook.unitemised import codes_below, enclosing_groups
 
 OVERTURNED = SignalKind(
@@ -71,7 +72,7 @@ def _returns_points_of(unit: UnitRecord, back: ScoreChange, cut: ScoreChange) ->
     """Return whether `back` returned points after `cut`, on an overlapping criterion."""
     groups, code = unit.card.groups, cut.criterion
     overlapping = {code, *enclosing_groups(groups, code), *codes_below(groups, code)}
-    return back.event.order > cut.event.order and back.criterion in overlapping
+    return is_before(cut.event, back.event) and back.criterion in overlapping
 
 
 def _signal(

@@ -51,7 +51,7 @@ def postdated_signals(record: ClusterRecord) -> Iterator[SignalView]:
     """
     cluster = record.code
     for (paper, day), citations in _early_citations(record).items():
-        citations.sort(key=lambda citation: citation[0].order)
+        citations.sort(key=lambda citation: (citation[0].on, citation[0].order))
         first, _ = citations[0]
         positions = {event.position for event, _ in citations}
         units = {unit.code: unit for _, unit in citations}

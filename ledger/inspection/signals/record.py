@@ -2,7 +2,7 @@
 
 A `ClusterRecord` has everything about one cluster of competing units, and a `SeasonRecord` is a
 collection of them. A unit's outcome is the awards that it may get; `outcomes` has its history.
-Only valid events count, except in `outcomes`, which also replays the void ones. `@reckoned`
+Only valid events count, each at its own day. `@reckoned`
 caches a function of a `Reckoning`, the journal at a point in time.
 """
 
@@ -25,14 +25,13 @@ from ledger.aggregates.unit import Unit
 from ledger.inspection.signals.changes import UnitRecord, unit_record
 from ledger.inspection.signals.stake import StakeCalculator
 from ledger.journal.reckoning import Reckoning, reckoned
-from ledger.kernel.events import AnyRecorded, EnteredInError, standing
+from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
-from ledger.projections.entry_keys import EntryKey, entry_keys
+from ledger.projections.day_order import in_day_order
 from ledger.projections.rosters import rosters
-from ledger.projections.versions import FactVersions, figures_of
+from ledger.projections.versions import FactVersions
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrections import acts_with_reason
-from ledger.questions.inspecting.overrides import clerical_entry_keys
 from ledger.questions.scoring.reprimand_states import Listed, listed_reprimands
 from ledger.questions.supposing.effect import ClusterEvents, cluster_events
 from ledger.questions.supposing.previews import unit_of
@@ -80,8 +79,6 @@ class ClusterRecord:
     histories: Mapping[str, Sequence[AnyRecorded]]
     reasoned_commands: Collection[object]
     council_bodies: Collection[str | None]
-    clerical_commands: Collection[object] = ()
-    """Keys of commands that only fixed a typo against a document, before anything relied on it."""
 
     @cached_property
     def stakes(self) -> StakeCalculator:
@@ -96,15 +93,8 @@ class ClusterRecord:
 
     @cached_property
     def late_positions(self) -> Collection[int]:
-        """The positions of reviewers' unprompted changes after a notice, and of corrections."""
-        steps = (step for history in self.outcomes.values() for step in history.steps)
-        late = {c.position for unit in self.units.values() for c in unit.changes if c.is_late}
-        return late | {
-            self.current_position(event)
-            for step in steps
-            if step.corrector
-            for event in step.events
-        }
+        """The positions of reviewers' unprompted changes after a notice."""
+        return {c.position for unit in self.units.values() for c in unit.changes if c.is_late}
 
     @cached_property
     def tariff_positions(self) -> Collection[int]:
@@ -128,25 +118,6 @@ class ClusterRecord:
     def current_position(self, event: AnyRecorded) -> int:
         """Return the position of an event's current version, after any corrections."""
         return self._versions.latest_version(event).position
-
-    def is_refigured(self, event: AnyRecorded, since: AnyRecorded) -> bool:
-        """Return whether a correction changed `event`'s numbers after the command of `since`."""
-        versions = self._versions.versions_up_to(self._versions.latest_version(event))
-        earlier = [
-            version
-            for version in versions
-            if version.position <= since.position
-            or self._entry_of(version) == self._entry_of(since)
-        ]
-        return bool(earlier) and figures_of(earlier[-1]) != figures_of(versions[-1])
-
-    def is_clerical(self, event: AnyRecorded) -> bool:
-        """Return whether an event belongs to one of the `clerical_commands` corrections."""
-        return self._entry_of(event) in self.clerical_commands
-
-    @cached_property
-    def _entry_of(self) -> EntryKey:
-        return entry_keys(self._versions.events.values())
 
     @cached_property
     def _versions(self) -> FactVersions:
@@ -217,10 +188,6 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
     review_days = (change.on for unit in units.values() for change in unit.judged_changes)
     state = dossier.cluster
     review_day = dossier.season.clamp_date(max(review_days, default=day))
-    # Clerical commands are looked up only if something was corrected or voided.
-    is_corrected = any(
-        event.corrects or type(event.facts) is EnteredInError for event in outcome_events
-    )
     council = reckoning.state(Council, dossier.season.council)
     return ClusterRecord(
         code=cluster, name=state.names.on(day), head=state.holder("HEAD", review_day, season),
@@ -231,7 +198,6 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
         histories=reckoning.histories([*{event.stream for event in outcome_events}]),
         reasoned_commands=reasoned_commands,
         council_bodies={getattr(event.facts, "body", None) for event in council.past},
-        clerical_commands=clerical_entry_keys(reckoning, season, cluster) if is_corrected else (),
     )  # fmt: skip
 
 
@@ -274,13 +240,11 @@ def _papers(reckoning: Reckoning, season: str) -> Mapping[str, list[Listed]]:
     return listed_reprimands(batches, seasons)
 
 
-def _first_disputes(dossier: Dossier) -> Mapping[str, dict[str, int]]:
-    """Return by unit and criterion the position of the unit's first objection to its own points."""
-    first: dict[str, dict[str, int]] = defaultdict(dict)
-    for event in sorted(
-        dossier.events_of(DisagreementRaised, "dispute"), key=lambda r: r.stands_at
-    ):
+def _first_disputes(dossier: Dossier) -> Mapping[str, dict[str, AnyRecorded]]:
+    """Return by unit and criterion the unit's first objection to its own points."""
+    first: dict[str, dict[str, AnyRecorded]] = defaultdict(dict)
+    for event in in_day_order(dossier.events_of(DisagreementRaised, "dispute")):
         matter = event.facts.matter
         if matter.criterion and matter.unit in {None, matter.raised_by}:
-            first[matter.raised_by].setdefault(matter.criterion, event.stands_at)
+            first[matter.raised_by].setdefault(matter.criterion, event)
     return first

@@ -13,6 +13,7 @@ from ledger.english.phrases import phrase
 from ledger.inspection.signals.self_scores import ComparableSelfScore
 from ledger.inspection.signals.view import SignalKind, SignalView
 from ledger.kernel.values import DocumentRef, fold_accents
+from ledger.projections.day_order import day_keys
 
 SAME_FILE = SignalKind(
     "SAME_FILE",
@@ -32,7 +33,8 @@ def same_file_signals(scores: Sequence[ComparableSelfScore]) -> Iterator[SignalV
     """
     by_code = {unit.code: unit for unit in scores}
     citing: dict[str, dict[str, list[DocumentRef]]] = defaultdict(dict)
-    for unit in sorted(scores, key=lambda u: u.self_score.order, reverse=True):
+    keys = day_keys(unit.self_score for unit in scores)
+    for unit in sorted(scores, key=lambda unit: keys[unit.self_score.position], reverse=True):
         for line in unit.self_score.facts.lines:
             for document in line.evidence:
                 if document.file and document.file not in unit.reprimands:

@@ -39,13 +39,14 @@ from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing, successors
-from ledger.kernel.values import VIETNAM, Points
+from ledger.kernel.values import Points
+from ledger.projections.day_order import DayKey
 from ledger.projections.history import units_of
 from ledger.projections.versions import is_correction, mistaken_positions
 from ledger.questions.awarding.award_state import AwardState, StatePair
 from ledger.questions.awarding.effect_table import effect_table
+from ledger.questions.awarding.outcome_acts import BEGINNING, ActEvents, ReplayAct
 from ledger.questions.awarding.outcomes import (
-    ActEvents,
     AwardOutcome,
     Baseline,
     BaselineKind,
@@ -55,7 +56,6 @@ from ledger.questions.awarding.outcomes import (
     compared_outcomes,
     first_ratings,
     replayed_year,
-    representative_events,
 )
 from ledger.rulebook.regulation import Regulation
 
@@ -103,11 +103,11 @@ class CausingDocument(NamedTuple):
 class _Candidate(NamedTuple):
     """A command that may be a cause.
 
-    `original_events` are its events as first entered, `shown_events` the current versions to
+    `replayed` is the command as it was replayed, `shown_events` the current versions to
     display, and `changes` the events to leave out in order to test it.
     """
 
-    original_events: ActEvents
+    replayed: ReplayAct
     shown_events: ActEvents
     changes: ActEvents
 
@@ -346,21 +346,21 @@ def _candidates(year: ReplayedYear, present: Mapping[int, AnyRecorded]) -> list[
     ratings = {r.position for r in first_ratings(year.events)}
 
     def valid(events: ActEvents) -> ActEvents:
-        own_events = (r for r in events if not (r.makes_room or r.position in ratings))
+        own_events = (r for r in events if r.position not in ratings)
         today = (present.get(r.position) if r.position in wrong else r for r in own_events)
         return tuple({r.position: r for r in today if r}.values())
 
     candidates = []
     for act in year.acts:
-        shown_events = representative_events(act)
-        if declarations := {r.stream: r for r in reversed(act) if is_correction(r)}:
+        shown_events = act.shown_events
+        if declarations := {r.stream: r for r in reversed(act.amendment) if is_correction(r)}:
             candidates.append(_Candidate(act, shown_events, (*declarations.values(),)))
-        elif changes := tuple(filter(is_change, valid(act))):
+        elif changes := tuple(filter(is_change, valid(act.events))):
             # Without a self-score that was typed again, the unit would have the one before it.
             voids = [d for r in changes for d in _voided_self_score(r, year.events[r.stream])]
             shown_events = valid(shown_events) or changes
             candidates.append(_Candidate(act, (*shown_events, *voids), (*voids, *changes)))
-    return sorted(candidates, key=lambda act: (_day(act.changes[-1]), act.changes[-1].order))
+    return candidates
 
 
 def _voided_self_score(event: AnyRecorded, history: Sequence[AnyRecorded]) -> ActEvents:
@@ -443,12 +443,8 @@ def _sufficient_candidates(
 ) -> list[Sequence[_Candidate]]:
     """Return the single or joint causes since a baseline; use last resorts only if need be."""
     acts = _candidates_since(baseline, history, candidates)
-    last_resorts = _last_resort_positions(history, baseline)
-    ordinary_acts = [
-        act
-        for act in acts
-        if representative_events(act.original_events)[-1].position not in last_resorts
-    ]
+    last_resorts = _last_resorts(history, baseline)
+    ordinary_acts = [act for act in acts if act.replayed.when not in last_resorts]
     causes = causes_among(ordinary_acts, suffice)
     if not causes and len(acts) > len(ordinary_acts):
         return causes_among(acts, suffice)
@@ -460,16 +456,12 @@ def _candidates_since(
 ) -> list[_Candidate]:
     """Return the candidates that came after a baseline, and that it does not already count."""
     # The first baseline counts the rivals' first scores, and with them their admission.
-    admitted_at = max(history.counted_positions, default=0)
+    admitted_by = max(history.counted_acts, default=BEGINNING)
     acts = []
     for act in candidates:
-        first_event = act.original_events[0]
-        if (
-            first_event.position <= baseline.position
-            or first_event.position in history.counted_positions
-        ):
-            continue
-        if not (Cluster.owns(first_event.stream) and first_event.position < admitted_at):
+        when = act.replayed.when
+        is_admission = Cluster.owns(act.replayed.events[0].stream) and when < admitted_by
+        if when > baseline.when and when not in history.counted_acts and not is_admission:
             acts.append(act)
     return acts
 
@@ -506,27 +498,22 @@ def _reversing_amounts(
     )
 
 
-def _last_resort_positions(history: OutcomeHistory, baseline: Baseline) -> set[int]:
-    """Return the positions of the steps that are blamed only if nothing else explains a change.
+def _last_resorts(history: OutcomeHistory, baseline: Baseline) -> set[DayKey]:
+    """Return the `when` of the steps that are blamed only if nothing else explains a change.
 
     The first quota document only reveals which slots the points had already won. A step that
     restores an earlier outcome and total is taken to correct a typo.
     """
-    positions, earlier_states = set(), set()
+    last_resorts, earlier_states = set(), set()
     for step in history.steps_since(baseline):
         had_places = step.before.inside or step.before.tied or step.before.outside
         is_first_quota = Guidance.owns(step.events[0].stream) and not had_places
         if step.changed_outcome and (
             is_first_quota or (step.after, step.total_after) in earlier_states
         ):
-            positions.add(step.position)
+            last_resorts.add(step.when)
         earlier_states.add((step.before, step.total_before))
-    return positions
-
-
-def _day(event: AnyRecorded) -> date:
-    """Return the day of a paper; for a correction, the day on which it was made."""
-    return event.recorded_at.astimezone(VIETNAM).date() if is_correction(event) else event.on
+    return last_resorts
 
 
 def _narrow_to_one_unit(

@@ -14,7 +14,7 @@ is a view of the events up to a point in time; `@reckoned` memoises a function o
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from functools import lru_cache
 from typing import NamedTuple, get_args
 
@@ -26,14 +26,12 @@ from ledger.aggregates.scorecard import ScorecardReturned
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.english.phrases import phrase
-from ledger.journal.cut import Cut
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.code_names import name_codes
-from ledger.kernel.events import AnyRecorded, EnteredInError
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import VIETNAM, Points, Value
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import cluster_result
 from ledger.projections.history import units_of
 from ledger.projections.versions import mistaken_positions
 from ledger.questions.answer import (
@@ -48,6 +46,7 @@ from ledger.questions.answer import (
 )
 from ledger.questions.awarding.award_state import AwardState, StatePair
 from ledger.questions.awarding.effect_table import EffectTable, changed_cells, effect_table
+from ledger.questions.awarding.outcome_acts import ActEvents
 from ledger.questions.awarding.outcome_causes import (
     CauseClaim,
     CausingDocument,
@@ -59,7 +58,6 @@ from ledger.questions.awarding.outcome_causes import (
     outcome_sort_key,
 )
 from ledger.questions.awarding.outcomes import (
-    ActEvents,
     AwardOutcome,
     Baseline,
     BaselineKind,
@@ -102,10 +100,6 @@ class OutcomeDifference(Value):
 _UNDONE = OutcomeDifference(gained=None, says=phrase("đã đổi, rồi trở lại như cũ"))
 _UNASKED = OutcomeDifference(
     gained=None, says=phrase("chỉ đổi suất vì có mức khen thưởng không hoặc chưa ai được suy tôn")
-)
-_OUT_OF_ORDER = OutcomeDifference(
-    gained=None,
-    says=phrase("suất có đổi lúc vào sổ, nhưng chỉ vì văn bản được ghi không theo thứ tự ngày"),
 )
 
 
@@ -310,11 +304,11 @@ def _as_in_standings(
     for unit, history in compared_outcomes(reckoning, season, cluster, on).items():
         moving_steps = (step for step in history.steps if step.changed_outcome)
         steps = {
-            step.position: step
-            # At the same position the last one wins, so a real change of outcome is preferred.
+            step.when: step
+            # Of the same command the last one wins, so a real change of outcome is preferred.
             for step in (*history.steps, *standings_steps.get(unit, ()), *moving_steps)
         }
-        yield replace(history, steps=[steps[position] for position in sorted(steps)])
+        yield replace(history, steps=[steps[when] for when in sorted(steps)])
 
 
 class ChangedUnit(NamedTuple):
@@ -350,7 +344,7 @@ class SeasonOutcomes:
     ) -> None:
         """Fix the point in time. Raises Unknown if the season or cluster did not exist then."""
         cut, point = ledger.cut(as_of, valid_on)
-        self.season, self.reckoning, self._ledger = season, ledger.reckoning(cut), ledger
+        self.season, self.reckoning = season, ledger.reckoning(cut)
         self.answer = Answer(as_of=cut_view(point), valid_on=valid_on)
         year = self.reckoning.state(Season, season)
         if year.ends_on is None:
@@ -424,34 +418,6 @@ class SeasonOutcomes:
         acts = outcome_causes(self.reckoning, self.season, history.cluster, self.on, since.kind)
         return acts.get((history.unit, since.position), ())
 
-    def is_due_to_typing_order(self, history: OutcomeHistory, step: OutcomeStep) -> bool:
-        """Return whether a step changed a slot only because documents were entered out of order.
-
-        The test is that the standings by effective date do not show the change on the step's day.
-        That test does not work for a correction or for several changes in one day, which give
-        False.
-        """
-        day = step.day
-        old_slots, new_slots = {*step.before.inside}, {*step.after.inside}
-        is_correction = step.corrector or type(step.events[0].facts) is EnteredInError
-        if old_slots == new_slots or is_correction:
-            return False
-        moves = [s for s in history.steps if s.day == day and s.before.inside != s.after.inside]
-        histories = cluster_outcomes(self.reckoning, self.season, history.cluster, self.on).values()
-        if len(moves) > 1 or _was_entered_in_date_order(step, histories):
-            return False
-
-        def places_on(on: date) -> set[str]:
-            reckoning = self._ledger.reckoning(Cut(self.reckoning.cut.position, on))
-            result = cluster_result(reckoning, self.season, history.cluster).as_requested
-            return {*result.placing.awards_of(history.unit)} if result.has_places else set()
-
-        slots_on_eve = places_on(day - timedelta(days=1))
-        slots_on_day = places_on(day)
-        shows_gains = new_slots - old_slots <= slots_on_day - slots_on_eve
-        shows_losses = old_slots - new_slots <= slots_on_eve - slots_on_day
-        return not (shows_gains and shows_losses)
-
     def event_views(self, acts: Iterable[ActEvents]) -> dict[int, EventTold]:
         """Return the display forms of some commands' events, by position.
 
@@ -498,17 +464,6 @@ def _units_changed_back(reckoning: Reckoning, season: str, cluster: str, on: dat
         if had_changed and unit not in still_changed:
             units.append(unit)
     return units
-
-
-def _was_entered_in_date_order(step: OutcomeStep, histories: Iterable[OutcomeHistory]) -> bool:
-    """Return whether a step was entered after all steps of earlier days and before later ones."""
-    for history in histories:
-        for other in history.steps:
-            if other.day == step.day or other.corrector:  # a correction is ignored
-                continue
-            if (other.day < step.day) != (other.position < step.position):
-                return False
-    return True
 
 
 def changed_units_heading(count: int, since: BaselineKind) -> str:
@@ -815,11 +770,6 @@ def _step_view(
     before, now = step.before, step.after
     has_moved_slots = (before.inside, before.tied) != (now.inside, now.tied)
     step_differences = _difference_views(before, now, rules)
-    is_valid = not any(event.voided_by for event in act.events)
-    if is_valid and outcomes.is_due_to_typing_order(history, step):
-        same_places = now._replace(inside=before.inside, tied=before.tied, outside=before.outside)
-        step_differences = (*_difference_views(before, same_places, rules), _OUT_OF_ORDER)
-        has_moved_slots = False
     return OutcomeAct(
         **vars(act), total_before=step.total_before, total_after=step.total_after,
         after_notice=step.is_after_notice, differences=step_differences,

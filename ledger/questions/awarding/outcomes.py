@@ -1,10 +1,9 @@
 """Replay of a season, to find how each command changed what each unit may get (its outcome).
 
-Events are replayed in journal order, and the cluster's result is recomputed after each "act"
-(the events of one command). So each outcome is the one that was known then. An error
-declaration is an act like any other; a correction is one act of the corrector, with its net
-effect. Only a quota document dated before the first score counts from the start, whenever it
-was entered. An incomplete scorecard counts with its provisional total, as in the standings.
+Events are replayed in the order of their days, and the cluster's result is recomputed after each
+"act" (the events of one command; see `outcome_acts`). So each outcome is that of its day, by all
+documents known now. A voiding is an act like any other; a correction is one act of the corrector,
+with its net effect. An incomplete scorecard counts with its provisional total, as in the standings.
 
 The units of a cluster compete by rank for each award's quota of slots; the `placing` allocates
 them. So one unit's new points can change another's outcome. A "baseline" is a moment that later
@@ -16,20 +15,19 @@ A party rating, given to the unit's Party organisation, is a condition for award
 is a read-only view of the journal at a point in time, and `@reckoned` memoises a function of it.
 """
 
+from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from decimal import Decimal
 from functools import lru_cache
-from itertools import groupby, takewhile
-from math import inf
 from operator import attrgetter, itemgetter, ne
-from typing import Literal, NamedTuple, cast
+from typing import Literal, NamedTuple
 
 from ledger.aggregates.award import Award
 from ledger.aggregates.cluster import Cluster
-from ledger.aggregates.guidance import AnnualGuidanceIssued, Guidance
+from ledger.aggregates.guidance import Guidance
 from ledger.aggregates.party_rating import PartyRating, PartyRatingRecorded
 from ledger.aggregates.scorecard import (
     ResultNotified,
@@ -44,25 +42,24 @@ from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.actors import Actor
-from ledger.kernel.events import AnyRecorded, EnteredInError, Histories
+from ledger.kernel.events import AnyRecorded, Histories
 from ledger.projections.cluster_result import (
     UNIT_AGGREGATES,
     ClusterResult,
     MemberResult,
     result_from_histories,
 )
-from ledger.projections.entry_keys import entry_keys
-from ledger.projections.projection import continue_fold
+from ledger.projections.day_order import DayKey
 from ledger.projections.rosters import MemberPlace, season_members, streams_relevant_to
 from ledger.projections.scores import SCORE, CardDraft
 from ledger.questions.awarding.award_state import AwardState, award_state, state_outside_clusters
+from ledger.questions.awarding.outcome_acts import BEGINNING, ActEvents, ReplayAct, acts_by_day
 from ledger.rulebook.case import Facts
 from ledger.rulebook.eligibility import UnitGrounds
 from ledger.rulebook.placing import Placing
 from ledger.rulebook.regulation import Regulation
 from ledger.rulebook.unitemised import REST_SUFFIX, Groups, codes_below, inner_first
 
-ActEvents = tuple[AnyRecorded, ...]
 BaselineKind = Literal["FIRST_SCORE", "NOTICE", "AGREEMENT"]
 _BASELINES: Mapping[type, BaselineKind] = {ResultNotified: "NOTICE", ScoresAgreed: "AGREEMENT"}
 _FIGURES = itemgetter("whole_sum", "scale", "zero")
@@ -95,9 +92,9 @@ class AwardOutcome(NamedTuple):
 
 
 class Baseline(NamedTuple):
-    """A unit's outcome and total as known at its first score, a notice or an agreement.
+    """A unit's outcome and total at its first score, a notice or an agreement.
 
-    `position` is that of the command's last event.
+    `position` is that of the command's last event. `when` compares it with steps.
     """
 
     kind: BaselineKind
@@ -105,6 +102,7 @@ class Baseline(NamedTuple):
     on: date
     outcome: AwardOutcome
     total: Decimal | None
+    when: DayKey
 
 
 class OutcomeStep(NamedTuple):
@@ -112,7 +110,7 @@ class OutcomeStep(NamedTuple):
 
     `events` may be about another unit. `lines` has the points that this unit gained, by
     criterion. `is_after_notice` means that it came after the unit's first notice, even if that
-    notice was voided.
+    notice was voided. `when` sorts it among steps and baselines.
     """
 
     events: tuple[AnyRecorded, ...]
@@ -122,17 +120,13 @@ class OutcomeStep(NamedTuple):
     total_after: Decimal | None
     lines: Mapping[str, Decimal]
     is_after_notice: bool
+    when: DayKey
     corrector: Actor | None = None
 
     @property
     def position(self) -> int:
         """The position of its last event."""
         return self.events[-1].position
-
-    @property
-    def day(self) -> date:
-        """The latest effective date of its events."""
-        return max(event.on for event in self.events)
 
     @property
     def author(self) -> Actor:
@@ -150,7 +144,7 @@ class OutcomeHistory:
     """A unit's present outcome and total, and the steps that led there from its first score.
 
     `regulations` are all that were applied on the way, by id; they name its awards and grades.
-    `counted_positions` has the first position of each command whose first scores, such as a
+    `counted_acts` has the `when` of each command whose first scores, such as a
     rival's, are already included in this unit's first baseline. `snapshots` has the replay's state
     at each baseline, by position. `corrected_snapshot` is the state after the last correction of
     the self-score before any review. `adjusted_snapshots` has the state behind each adjusted
@@ -164,7 +158,7 @@ class OutcomeHistory:
     total: Decimal | None = None
     baselines: list[Baseline] = field(default_factory=list)
     steps: list[OutcomeStep] = field(default_factory=list)
-    counted_positions: set[int] = field(default_factory=set)
+    counted_acts: set[DayKey] = field(default_factory=set)
     snapshots: dict[int, SeasonSnapshot] = field(default_factory=dict, compare=False, repr=False)
     corrected_snapshot: SeasonSnapshot | None = field(default=None, compare=False, repr=False)
     adjusted_snapshots: dict[Baseline, SeasonSnapshot] = field(
@@ -177,7 +171,7 @@ class OutcomeHistory:
 
     def steps_since(self, baseline: Baseline) -> list[OutcomeStep]:
         """Return the steps after a baseline."""
-        return [step for step in self.steps if step.position > baseline.position]
+        return [step for step in self.steps if step.when > baseline.when]
 
     def causes(self, baseline: Baseline) -> list[OutcomeStep]:
         """Return the steps after a baseline, if they led to another outcome."""
@@ -295,15 +289,15 @@ class ReplayedYear:
     """The result of replaying a cluster's season: each unit's history, and the final state.
 
     `events` are all events by stream, and `acts` the replayed ones grouped by command. `start`
-    are those that count as known before the first of the `acts`. `had_slots` means that at some
+    has all that happened before the first of the `acts`. `had_slots` means that at some
     moment a unit's awards could depend on other units.
     """
 
     histories: Mapping[str, OutcomeHistory]
     events: Histories
-    acts: Sequence[ActEvents]
+    acts: Sequence[ReplayAct]
     now: SeasonSnapshot = field(compare=False)
-    start: ActEvents = ()
+    start: ReplayAct = ReplayAct(BEGINNING, ())  # noqa: RUF009 — immutable
     had_slots: bool = False
 
 
@@ -316,9 +310,9 @@ def cluster_outcomes(
 ) -> Mapping[str, OutcomeHistory]:
     """Return the history of each unit that has had a score, and whose last cluster this is.
 
-    `on` is the day whose regulation and members count. Without `reviews`, the histories begin just
-    before the cluster's first notice, agreement or replaced card; the position of FIRST_SCORE then
-    means nothing.
+    `on` is the day whose regulation and members count. Without `reviews`, only valid events are
+    replayed, and the histories begin just before the cluster's first notice, agreement or replaced
+    card; the position of FIRST_SCORE then means nothing.
     """
     return replayed_year(reckoning, season, cluster, on, reviews).histories
 
@@ -352,11 +346,7 @@ def replayed_year(
         *map(Cluster.stream_id, neighbours),
     )
     all_histories = reckoning.histories(sorted({*shared_streams}.union(*streams.values())))
-    events = sorted(
-        (r for past in all_histories.values() for r in past), key=attrgetter("position")
-    )
 
-    card_events = [r for r in events if Scorecard.owns(r.stream)]
     year_state = SeasonSnapshot(season, on, reckoning.regulations, streams)
     awards = {stream: past for stream, past in all_histories.items() if past and Award.owns(stream)}
     if awards:
@@ -366,26 +356,17 @@ def replayed_year(
             year_state, ceilings={r.cluster: r.as_requested.ceilings for r in today}
         )
     replay = _Replay(year_state)
-    if not card_events:
+    acts = acts_by_day(all_histories, with_amendments=reviews)
+    on_cards = [act for act in acts if any(Scorecard.owns(r.stream) for r in act.added)]
+    if not on_cards:
         return ReplayedYear({}, {}, (), replay.snapshot)
-    begins = card_events[0].position if reviews else _end_of_reviews(card_events)
-    guidance = all_histories[Guidance.stream_id(season)]
-    older = _older_quotas(guidance, begins, min(r.on for r in card_events))
-    # The guidance comes first, since a baseline takes its position from the last event.
-    start = [r for r in events if r.position < begins or r.position in older]
-    start.sort(key=lambda r: not Guidance.owns(r.stream))
-    later = [r for r in events if r.position >= begins and r.position not in older]
-    # Split a command's events by on whose behalf they were recorded, unless it is a correction.
-    entry_of = entry_keys(events)
-    corrections = {entry_of(r) for r in later if r.corrects}
-    by_act = groupby(later, lambda r: (entry_of(r), entry_of(r) in corrections or r.on_behalf_of))
-    acts = [tuple(act) for _, act in by_act]
-    for act in (tuple(start), *acts):
+    begins = on_cards[0] if reviews else _end_of_reviews(on_cards)
+    count = bisect_left(acts, begins.when, key=attrgetter("when")) if begins else len(acts)
+    start, acts = _merged(acts[:count]), acts[count:]
+    for act in (start, *acts):
         replay.apply(act)
     histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
-    return ReplayedYear(
-        histories, all_histories, acts, replay.snapshot, tuple(start), replay.had_slots
-    )
+    return ReplayedYear(histories, all_histories, acts, replay.snapshot, start, replay.had_slots)
 
 
 @reckoned
@@ -406,7 +387,7 @@ def compared_outcomes(
         baseline: Baseline, year_state: SeasonSnapshot, unit: str
     ) -> tuple[Baseline, SeasonSnapshot]:
         if id(year_state) not in rated_states:  # Many baselines share one moment.
-            missing = {r.stream: (r,) for r in ratings if not year_state.histories.get(r.stream)}
+            missing = {r.stream: (r,) for r in ratings if r.stream not in year_state.histories}
             rated_states[id(year_state)] = (
                 year_state.with_histories(missing) if missing else year_state
             )
@@ -449,22 +430,6 @@ def first_ratings(events: Histories) -> list[AnyRecorded]:
     return firsts
 
 
-def _older_quotas(guidance: Sequence[AnyRecorded], begins: float, first_score_on: date) -> set[int]:
-    """Return the positions, from `begins` on, of quota documents dated before the first score.
-
-    The search stops at the first replacement, correction or error declaration. That and all
-    later events are replayed in their turn.
-    """
-
-    def is_older(event: AnyRecorded) -> bool:
-        is_first = type(event.facts) is AnnualGuidanceIssued and not (
-            event.corrects or event.facts.replaces
-        )
-        return is_first and event.on < first_score_on
-
-    return {r.position for r in takewhile(is_older, (r for r in guidance if r.position >= begins))}
-
-
 @reckoned
 def moves_in_standings(
     reckoning: Reckoning, season: str, cluster: str, on: date
@@ -505,37 +470,28 @@ def _units_ever_in_clusters(reckoning: Reckoning) -> Mapping[str, set[str]]:
     }
 
 
-def _end_of_reviews(of_cards: Iterable[AnyRecorded]) -> float:
-    """Return the position of the first notice or agreement; infinity if reviews never end.
-
-    A scorecard that is returned, sent again or voided before that ends the reviews too.
-    """
-    first_sent_at: dict[str, int] = {}
-    for event in of_cards:
-        kind = type(event.facts)
-        is_resent = (
-            kind is SelfScoreSubmitted
-            and first_sent_at.setdefault(event.stream, event.position) != event.position
-        )
-        is_voiding = kind is EnteredInError and event.facts.position == first_sent_at.get(
-            event.stream
-        )
-        if is_voiding and event.corrects:  # The corrected self-score will count as the first.
-            del first_sent_at[event.stream]
-        elif is_resent or is_voiding or kind is ScorecardReturned or kind in _BASELINES:
-            return event.position
-    return inf
+def _end_of_reviews(acts: Iterable[ReplayAct]) -> ReplayAct | None:
+    """Return the first notice, agreement, return or repeated self-score; None if there is none."""
+    submitted = set[str]()
+    for act in acts:
+        for event in act.added:
+            kind = type(event.facts)
+            is_resent = kind is SelfScoreSubmitted and event.stream in submitted
+            if is_resent or kind is ScorecardReturned or kind in _BASELINES:
+                return act
+            if kind is SelfScoreSubmitted:
+                submitted.add(event.stream)
+    return None
 
 
-def representative_events(act: ActEvents) -> ActEvents:
-    """Return the events that best represent a command, without copies replayed for a late one.
-
-    For a correction, these are the events whose content changed, or else its first event.
-    """
-    act = tuple(r for r in act if not r.makes_room) or act
-    if not any(r.corrects for r in act):
-        return act
-    return tuple(r for r in act if r.corrects and r.corrects.changes) or act[:1]
+def _merged(acts: Sequence[ReplayAct]) -> ReplayAct:
+    """Return one act that adds what is valid after all `acts`."""
+    valid: dict[int, AnyRecorded] = {}
+    for act in acts:
+        for event in act.withdrawn:
+            valid.pop(event.position, None)
+        valid.update((event.position, event) for event in act.added)
+    return ReplayAct(acts[-1].when if acts else BEGINNING, (*valid.values(),))
 
 
 class _Replay:
@@ -552,21 +508,22 @@ class _Replay:
         }
         self.untouched = {*self.histories}
         self.had_slots = False
+        self.amended_streams = set[str]()
 
-    def apply(self, act: ActEvents) -> None:
+    def apply(self, act: ReplayAct) -> None:
         """Apply one command's events, and add the resulting steps and baselines."""
         earlier = self.snapshot
         lines = self._advance_snapshot(act)
 
         card_events = [
             (Scorecard.part(event.stream, "unit"), event)
-            for event in act
+            for event in act.events
             if Scorecard.owns(event.stream)
         ]
         returned_units = {
             unit
             for unit, event in card_events
-            if type(event.facts) is ScorecardReturned and not event.corrects
+            if type(event.facts) is ScorecardReturned and not act.corrector
         }
         scored_units = {
             unit for unit, _ in card_events if self.snapshot.units[unit].score.figure is not None
@@ -590,36 +547,45 @@ class _Replay:
         for unit in restarting_units:
             self._count_in_first_baseline(self.histories[unit], act)
         for unit, event in card_events:
-            if self._add_baseline(self.histories[unit], event, position=act[-1].position):
+            if self._add_baseline(self.histories[unit], event, act):
                 affected_units.add(unit)
         self.untouched -= affected_units
-        self.untouched |= {unit for unit in affected_units if _is_untouched(self.histories[unit])}
+        self.untouched |= {
+            unit for unit in affected_units if self._is_untouched(self.histories[unit])
+        }
 
-    def _count_in_first_baseline(self, history: OutcomeHistory, act: ActEvents) -> None:
+    def _count_in_first_baseline(self, history: OutcomeHistory, act: ReplayAct) -> None:
         """Treat a command's first scores as known when a unit's own history began."""
-        history.counted_positions.add(act[0].position)
+        history.counted_acts.add(act.when)
         if history.baselines:  # Once the ratings are filled in, this rival may move its place.
             history.snapshots[history.baselines[0].position] = self.snapshot
 
-    def _add_baseline(self, history: OutcomeHistory, event: AnyRecorded, position: int) -> bool:
+    def _add_baseline(self, history: OutcomeHistory, event: AnyRecorded, act: ReplayAct) -> bool:
         """Add a baseline if `event` is a new notice or agreement; return whether it was added."""
         kind = _BASELINES.get(type(event.facts))
-        if not kind or (event.corrects and history.baseline(kind)):
+        if not kind or (act.corrector and history.baseline(kind)):
             return False
-        history.baselines.append(Baseline(kind, position, event.on, history.outcome, history.total))
+        position = act.events[-1].position
+        history.baselines.append(
+            Baseline(kind, position, event.on, history.outcome, history.total, act.when)
+        )
         history.snapshots[position] = self.snapshot
         return True
 
-    def _advance_snapshot(self, act: ActEvents) -> dict[str, dict[str, Decimal]]:
+    def _advance_snapshot(self, act: ReplayAct) -> dict[str, dict[str, Decimal]]:
         """Fold a command into the snapshot; return the points gained, by unit and criterion."""
         updates: dict[str, ActEvents] = {}
         lines: dict[str, dict[str, Decimal]] = {}
-        by_stream = attrgetter("stream")
-        for stream, group in groupby(sorted(act, key=by_stream), by_stream):
-            new_events = [*group]
-            matters = not Scorecard.owns(stream) or self._fold_card(stream, new_events, lines)
-            self.events_by_stream[stream] += tuple(new_events)
-            if matters:
+        changes = defaultdict[str, list[AnyRecorded]](list)
+        for event in (*act.withdrawn, *act.added):
+            changes[event.stream].append(event)
+        withdrawn = {event.position for event in act.withdrawn}
+        self.amended_streams.update(event.stream for event in act.amendment)
+        for stream, changed in changes.items():
+            earlier = self.events_by_stream[stream]
+            valid = [event for event in (*earlier, *changed) if event.position not in withdrawn]
+            self.events_by_stream[stream] = (*sorted(valid, key=attrgetter("order")),)
+            if not Scorecard.owns(stream) or self._fold_card(stream, earlier, lines):
                 updates[stream] = self.events_by_stream[stream]
         if updates:
             histories = self.events_by_stream if any(map(Season.owns, updates)) else updates
@@ -628,15 +594,17 @@ class _Replay:
         return lines
 
     def _fold_card(
-        self, stream: str, new: Sequence[AnyRecorded], lines: dict[str, dict[str, Decimal]]
+        self, stream: str, earlier: ActEvents, lines: dict[str, dict[str, Decimal]]
     ) -> bool:
-        """Apply a scorecard's new events; return whether the cluster's result may change.
+        """Fold a scorecard that had the `earlier` events; return whether the result may change.
 
         The points gained by criterion are written to `lines`, under the unit's code.
         """
         old_points, old_figures = self.figures.get(stream, ({}, None))
-        card = self.cards.get(stream) or CardDraft(stream)
-        card = cast("CardDraft", continue_fold(card, self.events_by_stream[stream], new))
+        events, card = self.events_by_stream[stream], self.cards.get(stream)
+        if card is None or events[: len(earlier)] != earlier:
+            card, earlier = CardDraft(stream), ()
+        card.fold_all(events[len(earlier) :])
         card.finish()
         new_points = card.latest_points()
         row = card.rows[SCORE.name].get((card.season, card.unit))
@@ -654,7 +622,7 @@ class _Replay:
     def _update_history(
         self,
         unit: str,
-        act: ActEvents,
+        act: ReplayAct,
         lines: Mapping[str, Decimal],
         *,
         anew: bool,
@@ -669,24 +637,23 @@ class _Replay:
         outcome, total = self.snapshot.outcome(unit), member.score.figure
         self.regulations[member.rules.id] = member.rules
         if lines or is_returned or (outcome, total) != (history.outcome, history.total):
-            corrector = next((r.corrects.by for r in act if r.corrects and not r.makes_room), None)
-            if corrector and total is None and not history.baselines[1:]:
+            if act.corrector and total is None and not history.baselines[1:]:
                 history.baselines, history.steps = [], []  # the card was another unit's
                 history.corrected_snapshot = None
             elif history.baselines and not anew:
                 is_after_notice = history.baseline("NOTICE") is not None
                 step = OutcomeStep(
-                    events=representative_events(act), before=history.outcome, after=outcome,
+                    events=act.shown_events, before=history.outcome, after=outcome,
                     total_before=history.total, total_after=total, lines=lines,
-                    is_after_notice=is_after_notice, corrector=corrector,
+                    is_after_notice=is_after_notice, when=act.when, corrector=act.corrector,
                 )  # fmt: skip
                 history.steps.append(step)
                 if lines and total is not None and self._is_corrected_before_review(unit):
                     history.corrected_snapshot = self.snapshot
             elif total is not None:
-                last = act[-1]
+                last = act.events[-1]
                 history.baselines = [
-                    Baseline("FIRST_SCORE", last.position, last.on, outcome, total)
+                    Baseline("FIRST_SCORE", last.position, last.on, outcome, total, act.when)
                 ]
                 history.snapshots = {last.position: self.snapshot}
         history.outcome, history.total = outcome, total
@@ -695,9 +662,19 @@ class _Replay:
 
     def _is_corrected_before_review(self, unit: str) -> bool:
         """Return whether a unit's scorecard has an error declaration, and no review so far."""
-        card_events = self.events_by_stream.get(Scorecard.stream_id(self.snapshot.season, unit), ())
-        kinds = {type(event.facts) for event in card_events}
-        return EnteredInError in kinds and ReviewOpened not in kinds
+        stream = Scorecard.stream_id(self.snapshot.season, unit)
+        kinds = (type(event.facts) for event in self.events_by_stream.get(stream, ()))
+        return stream in self.amended_streams and ReviewOpened not in kinds
+
+    def _is_untouched(self, history: OutcomeHistory) -> bool:
+        """Return whether a unit has had nothing but its first score and first party ratings."""
+        events = (event for step in history.steps for event in step.events)
+        return all(baseline.kind == "FIRST_SCORE" for baseline in history.baselines) and all(
+            type(event.facts) is PartyRatingRecorded
+            and event.stream not in self.amended_streams
+            and event is self.events_by_stream[event.stream][0]
+            for event in events
+        )
 
 
 def _point_changes(
@@ -709,14 +686,6 @@ def _point_changes(
         if change := new_points.get(code, Decimal(0)) - old_points.get(code, 0):
             changes[code] = change
     return changes if changes.keys() <= card.leaves.keys() else _by_group(card.groups, changes)
-
-
-def _is_untouched(history: OutcomeHistory) -> bool:
-    """Return whether a unit has had nothing but its first score and first party ratings."""
-    events = (event for step in history.steps for event in step.events)
-    return all(baseline.kind == "FIRST_SCORE" for baseline in history.baselines) and all(
-        type(event.facts) is PartyRatingRecorded and event.version == 1 for event in events
-    )
 
 
 def _chances_in_placing(unit: str, placing: Placing, rules: Regulation) -> AwardOutcome:

@@ -154,7 +154,7 @@ def _with_late_entry_note(step: ResultStep, decisions: Sequence[AnyRecorded]) ->
     event = step.event
     for decision in decisions:
         is_dated_before = event.on < decision.on or (event.on == decision.on and step.decisive)
-        if decision.order < event.order and is_dated_before:
+        if decision.first_recorded_at < event.first_recorded_at and is_dated_before:
             says = f"{step.says} (vào sổ sau khi đã có quyết định ngày {viet_day(decision.on)})"
             entered_on = event.first_recorded_at.astimezone(VIETNAM).date()
             return replace(step, says=says, entered_on=entered_on)

@@ -65,7 +65,7 @@ def attribution(
     if is_entered:
         typed_note = "Thường trực ghi thay"
     late_note = ""
-    if event.inserted_at:
+    if event.typed_late:
         late_note = f"ghi muộn ngày {viet_day(event.first_recorded_at.astimezone(VIETNAM).date())}"
     corrected_note = "đã tính lại" if event.revisions else ""
     if any(not revision.is_late for revision in event.revisions) or (

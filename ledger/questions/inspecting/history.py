@@ -6,6 +6,8 @@ Voided events are included and marked, so that a reader sees both a mistake and 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import date
+from itertools import groupby
+from operator import attrgetter
 
 from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed, AwardReviewFlagged
 from ledger.aggregates.erasure_register import ErasureOrdered
@@ -15,10 +17,11 @@ from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Cut
 from ledger.kernel.bilingual import both
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.refusals import Refused, Unknown
 from ledger.kernel.values import Points
 from ledger.ledger import Ledger
+from ledger.projections.day_order import day_keys, given_day
 from ledger.projections.history import units_of
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
@@ -59,7 +62,7 @@ class HistoryEntry(EventTold):
 
 
 class History(Answer):
-    """All events about a unit in a season, in order."""
+    """All events about a unit in a season, in the order of their days."""
 
     season: str
     unit: str
@@ -178,16 +181,19 @@ def history_entries(
         if position in by_position and cut.keeps(by_position[position])
     )
     versions = FactVersions(known_events, ledger.journal)
-    events = versions.visible_history(with_taken=True)
+    events = _as_happened(versions.visible_history(with_taken=True))
+    late = _typed_late([event for event in events if event.position not in versions.voiders])
     names = names_of(ledger, events, viewer)
     stream, entries = Scorecard.stream_id(season, unit), []
     is_corrected = any(event.corrects for event in by_position.values() if event.stream == stream)
     card = ledger.journal.history(stream, cut) if is_corrected else ()
     for recorded in events:
         criterion, before, after = figures[recorded.position]
+        fields = version_fields(recorded, versions)
+        fields["typed_late"] |= recorded.position in late
         entries.append(
             HistoryEntry(
-                **version_fields(recorded, versions),
+                **fields,
                 criterion=criterion,
                 before=before,
                 after=after,
@@ -197,6 +203,28 @@ def history_entries(
             )
         )
     return tuple(entries)
+
+
+def _as_happened(events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
+    """Return events in the order of their days, but no error declaration before its target."""
+    keys = day_keys(events)
+    for event in events:
+        if type(event.facts) is EnteredInError and event.facts.position in keys:
+            day = max(keys[event.position][0], keys[event.facts.position][0])
+            keys[event.position] = (day, *event.order)
+    return sorted(events, key=lambda event: keys[event.position])
+
+
+def _typed_late(events: Sequence[AnyRecorded]) -> set[int]:
+    """Return the positions of the events that were typed after one with a later day."""
+    late, latest = set(), date.min
+    entries = (event for event in events if type(event.facts) is not EnteredInError)
+    by_time = attrgetter("first_recorded_at")
+    for _, typed in groupby(sorted(entries, key=by_time), by_time):
+        days = {event.position: day for event in typed if (day := given_day(event))}
+        late |= {position for position, day in days.items() if day < latest}
+        latest = max([latest, *days.values()])
+    return late
 
 
 def total_correction_for(

@@ -21,6 +21,7 @@ from ledger.english.phrases import phrase
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.kernel.values import viet_day
+from ledger.projections.day_order import day_keys, is_before
 from ledger.questions.organising.season_streams import season_of
 from ledger.rulebook.quorum import QUORUM_CLAUSE, describe_missed_quorum, share_missed
 
@@ -95,7 +96,7 @@ def ballot_notes(reckoning: Reckoning, ballot: AnyRecorded) -> tuple[str, ...]:
     """Return what must be said beside a ballot's result: its faults, and the ballots before it."""
     notes = [fault.says for fault in faults_of_count(reckoning, ballot)]
     for event in standing(reckoning.histories([ballot.stream])[ballot.stream]):
-        is_earlier_ballot = event.subject == ballot.subject and event.order < ballot.order
+        is_earlier_ballot = event.subject == ballot.subject and is_before(event, ballot)
         if is_earlier_ballot and (count := head_count(event)):
             votes = (
                 event.facts.in_favour if Award.owns(event.stream) else event.facts.ballot.votes_for
@@ -191,7 +192,7 @@ def _rolls_of_other_seasons(
             continue
         for index, roll in enumerate(_counts_below(reckoning, Meeting.stream_prefix(code))):
             sets_members = index == 0 or roll.event.facts.appointment
-            if sets_members and (not counts or roll.event.order < counts[0].event.order):
+            if sets_members and (not counts or is_before(roll.event, counts[0].event)):
                 rolls.append(roll)
     return rolls
 
@@ -202,10 +203,15 @@ def _counts(reckoning: Reckoning, season: str) -> list[HeadCount]:
         for kind in (Meeting, Dispute, Award)
         for count in _counts_below(reckoning, kind.stream_prefix(season))
     )
-    return sorted(counts, key=attrgetter("event.order"))
+    return _by_day([*counts])
 
 
 @reckoned
 def _counts_below(reckoning: Reckoning, prefix: str) -> tuple[HeadCount, ...]:
     events = (r for history in reckoning.below(prefix).values() for r in standing(history))
-    return tuple(sorted(filter(None, map(head_count, events)), key=attrgetter("event.order")))
+    return tuple(_by_day([*filter(None, map(head_count, events))]))
+
+
+def _by_day(counts: list[HeadCount]) -> list[HeadCount]:
+    keys = day_keys(count.event for count in counts)
+    return sorted(counts, key=lambda count: keys[count.event.position])

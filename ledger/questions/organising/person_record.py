@@ -7,6 +7,7 @@ from ledger.journal.journal import Cut
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import code
 from ledger.ledger import Ledger
+from ledger.projections.day_order import in_day_order
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
@@ -53,7 +54,7 @@ def person(
     names = names_of(ledger, events, to).values()
     versions = FactVersions.around(ledger.journal, events, cut)
     hidden = versions.hidden_positions()
-    events = sorted((e for e in events if e.position not in hidden), key=lambda e: e.order)
+    events = in_day_order(event for event in events if event.position not in hidden)
     return PersonView(
         as_of=cut_view(moment),
         person=person_code,

@@ -19,7 +19,7 @@ from ledger.aggregates.scorecard import (
 from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.ledger import Ledger
-from ledger.projections.versions import as_corrected
+from ledger.projections.versions import as_corrected, first_position
 from ledger.questions.scoring.scorecard import (
     CardHistory,
 )
@@ -69,7 +69,8 @@ def causes_of(
             decisions = [
                 event
                 for event in cited_histories[facts.dispute]
-                if isinstance(event.facts, CouncilDecisionIssued) and event.order < recorded.order
+                if isinstance(event.facts, CouncilDecisionIssued)
+                and first_position(event) < first_position(recorded)
             ]
             sources += decisions[-1:]
         if isinstance(facts, ReprimandApplied):

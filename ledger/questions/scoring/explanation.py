@@ -54,6 +54,7 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, Event, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import VIETNAM, DocumentRef, Points
 from ledger.ledger import Ledger
+from ledger.projections.day_order import in_day_order
 from ledger.projections.reprimand_citations import rests_on
 from ledger.projections.rosters import clusters_by_unit
 from ledger.projections.versions import GRACE, FactVersions
@@ -531,7 +532,7 @@ def historical_totals(history: Sequence[AnyRecorded]) -> list[TotalStep]:
 def _evidence(versions: FactVersions) -> dict[str, list[EventTold]]:
     """Return the evidence that other offices provided, by criterion. It changes no points."""
     by_criterion: dict[str, list[EventTold]] = {}
-    for recorded in versions.visible_history():
+    for recorded in in_day_order(versions.visible_history()):
         facts = recorded.facts
         if isinstance(facts, EvidenceProvided) and facts.criterion:
             by_criterion.setdefault(facts.criterion, []).append(version_view(recorded, versions))

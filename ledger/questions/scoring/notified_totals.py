@@ -17,8 +17,9 @@ from ledger.aggregates.scorecard.movements import line_movements
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.card_score import scores_from_histories
+from ledger.projections.day_order import given_day, in_day_order, is_before
 from ledger.projections.entry_keys import entry_keys
-from ledger.projections.versions import FactVersions, is_within_grace, went_by_paper
+from ledger.projections.versions import FactVersions, first_position, is_within_grace, went_by_paper
 
 
 class NotifiedTotal(NamedTuple):
@@ -56,18 +57,21 @@ def changed_after_notice(
     history, and `effective_events` are those that had taken effect by the requested day.
     """
     notices = (event for event in standing(card) if type(event.facts) is ResultNotified)
-    notified_at = next((notice.stands_at for notice in notices), None)
-    if notified_at is None:
+    notice = next(iter(in_day_order(notices)), None)
+    if notice is None:
         return []
     versions = FactVersions(effective_events)
 
     def is_late_change(event: AnyRecorded) -> bool:
-        if event.stands_at > notified_at:
+        if is_before(notice, event):
             # Giving a criterion its first points, or the same ones again, is not a change.
             return any(
                 line.before not in {None, line.after} for line in line_movements(event.facts)
             )
-        return any(version.position > notified_at for version in _corrections(event, versions))
+        corrections = (
+            version for version in _corrections(event, versions) if not version.makes_room
+        )
+        return any(version.position > first_position(notice) for version in corrections)
 
     return [event.position for event in versions.visible_history() if is_late_change(event)]
 
@@ -76,7 +80,8 @@ def corrections_after_notice(notice: AnyRecorded, card: Sequence[AnyRecorded]) -
     """Return the corrections that changed the total of a notice.
 
     A typo that was corrected soon is left out if the notice relied on the paper documents rather
-    than on the mistyped entry.
+    than on the mistyped entry. A late document counts only against a notice without a given day,
+    which was sent with the ledger's total.
     """
     versions = FactVersions(card)
     if versions.original_if_figures_changed(notice) is None:
@@ -84,7 +89,11 @@ def corrections_after_notice(notice: AnyRecorded, card: Sequence[AnyRecorded]) -
     version_pairs = pairwise(versions.versions_up_to(notice))
     # The events that one correction wrote share a key. Take those that changed the notice's total.
     key_of = entry_keys(card)
-    keys = {key_of(new) for old, new in version_pairs if old.facts.total != new.facts.total}
+    keys = {
+        key_of(new)
+        for old, new in version_pairs
+        if old.facts.total != new.facts.total and not (new.makes_room and given_day(notice))
+    }
     corrections = []
     for key in keys:
         written_events = [event for event in card if key_of(event) == key]

@@ -28,6 +28,7 @@ from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, standing
 from ledger.ledger import Ledger
+from ledger.projections.day_order import day_keys, in_day_order
 from ledger.projections.rosters import season_members
 from ledger.projections.versions import FactVersions, as_corrected
 from ledger.questions.answer import (
@@ -207,7 +208,7 @@ def _lists(
 ) -> dict[str, tuple[YearEntry, ...]]:
     """Group events into the list fields of `YearTold`, marking voided and replaced entries."""
     lists: dict[str, list[YearEntry]] = {}
-    for recorded in sorted(history, key=lambda r: r.order):
+    for recorded in in_day_order(history):
         if (name := LISTS.get(recorded.topic)) is None:
             continue
         paper = cluster_year.papers.get(recorded.position)
@@ -253,8 +254,9 @@ def meetings_in(
         if kind is not None:
             meeting = Meeting.folded(stream, history)
             view = _meeting(meeting, kind, history, outcomes.get(stream, ()), rules)
-            views.append((history[0].stands_at, view))
-    return tuple(view for _, view in sorted(views, key=lambda pair: pair[0]))
+            views.append((in_day_order(history)[0], view))
+    keys = day_keys(first for first, _ in views)
+    return tuple(view for _, view in sorted(views, key=lambda pair: keys[pair[0].position]))
 
 
 def _kind(history: Iterable[AnyRecorded], cluster: str) -> MeetingKind | None:
@@ -302,8 +304,8 @@ def _meeting(
         untold=tuple(unit for unit in present if unit not in delegates),
         treated=meeting.treated,
         untreated=missing_agenda_items(kind.value, meeting.treated, rules) if is_held else (),
-        events=tuple(event_view(r, voided_by.get(r.position)) for r in history),
-        outcomes=tuple(sorted(outcomes, key=lambda event: event.order)),
+        events=tuple(event_view(r, voided_by.get(r.position)) for r in in_day_order(history)),
+        outcomes=tuple(sorted(outcomes, key=lambda event: (event.on, event.order))),
     )
 
 

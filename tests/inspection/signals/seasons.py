@@ -38,7 +38,8 @@ STANDING = Actor(person="p-3", body="PNV", role=Role.STANDING_BODY)
 class Played:
     """One cluster, C1. Each unit has the total given, all on line I; its line II starts at 0."""
 
-    def __init__(self, rules=None, scale=None, **totals):
+    def __init__(self, rules=None, scale=None, *, is_dated=None, **totals):
+        self.is_dated = is_dated
         self.rules, self.known, self.position = rules or regulation(), {}, 0
         self.points = {}
         opened = SeasonOpened(
@@ -70,7 +71,7 @@ class Played:
             Recorded[type(event)](
                 stream=stream, version=len(history) + 1, position=self.position, topic=event.topic,
                 recorded_at=datetime(2024, 12, 1, tzinfo=UTC) + timedelta(seconds=self.position),
-                on=on, by=by, facts=event,
+                on=on, dated=self.is_dated, by=by, facts=event,
             )
         )  # fmt: skip
         return self.position

@@ -12,6 +12,7 @@ from typing import TypedDict
 
 from ledger.aggregates.award.wording import EventOnAwards
 from ledger.kernel.events import AnyRecorded
+from ledger.projections.day_order import in_day_order
 from ledger.rulebook.regulation import SHIPPED, Regulation
 
 
@@ -58,7 +59,7 @@ def cure_fields(
     cures: Iterable[AnyRecorded], day: Callable[[AnyRecorded], date] = lambda r: r.on
 ) -> Cure:
     """Return when and by which event a finding was cured: the first of these, if any."""
-    first = min(cures, key=lambda r: r.order, default=None)
+    first = next(iter(in_day_order(cures)), None)
     return {"cured_on": day(first), "cured_by": (first.position,)} if first else {}
 
 

@@ -21,6 +21,7 @@ from ledger.english.phrases import phrase
 from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded, Event
 from ledger.kernel.topics import clause_about
+from ledger.projections.day_order import in_day_order, is_before
 from ledger.questions.quotations import quote_event, sentence_cased
 from ledger.questions.working_year.dossier import Dossier, Sitting
 from ledger.questions.working_year.findings.finding import Finding, cure_fields
@@ -43,7 +44,7 @@ def quorum(of: Dossier) -> Iterator[Finding]:
         later = [
             event
             for event in of_kind
-            if event and event.order > session.order and not event.facts.is_attendance_assumed
+            if event and is_before(session, event) and not event.facts.is_attendance_assumed
         ]
         numerator, denominator = session.facts.quorum_of
         yield Finding(
@@ -71,8 +72,8 @@ def against_concurrence(dossier: Dossier) -> Iterator[Finding]:
         ]
         if not withheld:
             continue
-        last = withheld[-1]
-        consents = [event for event in sitting.concurrences if event.position > last.position]
+        last = in_day_order(withheld)[-1]
+        consents = [event for event in sitting.concurrences if is_before(last, event)]
         if any(event.on <= session.facts.held_on for event in consents):
             continue
         yield Finding(

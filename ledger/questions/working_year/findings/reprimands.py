@@ -20,6 +20,7 @@ from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import VIETNAM
+from ledger.projections.day_order import is_before
 from ledger.projections.versions import FactVersions, carried_from
 from ledger.questions.scoring.reprimand_states import TURNS, ReprimandTold, reprimand_states
 from ledger.questions.working_year.dossier import Dossier
@@ -103,7 +104,7 @@ def resized_applications(dossier: Dossier) -> Iterator[Finding]:
             cures = (
                 later
                 for later in dossier.streams[stream]
-                if later.order > event.order
+                if is_before(event, later)
                 and (
                     later.position in end_positions
                     or _council_decides(later, facts.criterion, after=copy)
