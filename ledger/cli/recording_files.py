@@ -17,6 +17,7 @@ import typer
 from ledger.acts.act import ACTIONS
 from ledger.cli.act_files import ACTS_FILE_SORT_KEY, ActEntry, read_acts
 from ledger.cli.console import content_of, say
+from ledger.cli.inspecting.signals import foreseen_signal_lines
 from ledger.cli.opening import As, parse_actor, reading_ledger, recording_ledger
 from ledger.cli.pasting import pasteable_command, rerun_command
 from ledger.cli.screen import All, is_brief, wrap_for_terminal
@@ -101,7 +102,7 @@ def record_command(
                 is_left = file.differences or (file.form and file.form.leaves_out)
                 say("không ghi gì thêm" if is_left else "sổ đã có cả, không ghi lại")
             else:
-                _say_recorded(ledger, receipt, brief=brief)
+                _say_recorded(ledger, receipt, brief=brief, dry=dry)
                 is_behind |= dry and not receipt.again
     if dry:
         say("Mới xem trước, chưa ghi gì.")
@@ -165,14 +166,19 @@ def _record_entry(
         raise
     if not brief:
         say(f"· {title}")
-    _say_recorded(ledger, receipt, brief=brief, title=f"«{ACTIONS[entry.act].says}»")
+    _say_recorded(ledger, receipt, brief=brief, dry=dry, title=f"«{ACTIONS[entry.act].says}»")
     return dry and not receipt.again
 
 
-def _say_recorded(ledger: Ledger, receipt: Receipt, *, brief: bool, title: str = "") -> None:
+def _say_recorded(
+    ledger: Ledger, receipt: Receipt, *, brief: bool, dry: bool, title: str = ""
+) -> None:
     """Print a receipt's events; with `brief`, only `title` or counts, except for corrections."""
     if not brief or not receipt.events or any(event.corrects for event in receipt.events):
         say_receipt(ledger, receipt)
+        if dry and not receipt.again:
+            for line in foreseen_signal_lines(ledger, receipt.events):
+                say(line)
         return
     counts = Counter(
         "bước sổ tự thêm" if vars(event.facts).get("implied") else event.facts.short_label

@@ -409,7 +409,9 @@ def _voiding_page(
             names,
         ),
         caused=new_findings,
-        raised=without_duplicates_of(signals_of_preview(ledger, events), new_findings),
+        raised=without_duplicates_of(
+            signals_of_preview(ledger, events, own_overrides=False), new_findings
+        ),
         overriding=overrides_foreseen(ledger, events),
         spelling=spelling,
         respelling=_respelling_overrides(ledger, hat, entry, new_spelling) if spelling else (),

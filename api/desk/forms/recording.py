@@ -361,7 +361,7 @@ def _check_page(
     signatures = cited_signatures(ledger, main_events)
     reprimands = reprimands_affected(ledger, appended_events)
     findings = findings_caused(ledger, events)
-    signals = signals_of_preview(ledger, events)
+    signals = signals_of_preview(ledger, events, own_overrides=False)
     return render(
         request,
         "desk/check.html",

@@ -10,13 +10,12 @@ from api.desk.forms.form_trials import try_form
 from ledger.aggregates.inquiry import Inquiries, ReasonVolunteered
 from ledger.desk.drafts.forms import Form
 from ledger.desk.drafts.uploads import Upload
-from ledger.inspection.signals.query import signals_of_preview
+from ledger.inspection.signals.query import previewed_signals_by_season
 from ledger.inspection.signals.view import SignalView
 from ledger.journal.journal import Act
 from ledger.kernel.refusals import Conflict, Invalid
 from ledger.kernel.values import text
 from ledger.ledger import Ledger
-from ledger.questions.supposing.previews import unit_of
 from ledger.text.damage import typed_text_damage
 
 SIGNAL_REASON = "_why"
@@ -41,9 +40,9 @@ def signal_reason_acts(
     rehearsal = try_form(ledger, form, files).rehearsal
     events = rehearsal.events if rehearsal else ()
     by_stream: dict[str, list[SignalView]] = {}
-    for signal in signals_of_preview(ledger, events):
-        season = next(event for event in events if unit_of(event)).stream.split("/")[1]
-        by_stream.setdefault(Inquiries.stream_id(season, signal.units[0]), []).append(signal)
+    for season, signals in previewed_signals_by_season(ledger, events, own_overrides=False).items():
+        for signal in (signal for signal in signals if signal.units):
+            by_stream.setdefault(Inquiries.stream_id(season, signal.units[0]), []).append(signal)
     if not by_stream:
         raise Conflict("dữ liệu vừa thay đổi, nên việc này không còn gây dấu hiệu")
     return [

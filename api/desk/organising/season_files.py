@@ -36,6 +36,7 @@ from ledger.importing.season_files.files import LAYOUTS
 from ledger.importing.season_files.season_toml import SEASON
 from ledger.importing.season_files.sheets_to_fill import SEASON_TO_FILL, TITLES, fillable_workbook
 from ledger.inspection.signals.override_list import overrides_foreseen
+from ledger.inspection.signals.query import signals_of_preview
 from ledger.ledger import Ledger
 from ledger.questions.organising.directory import names_now
 from ledger.questions.supposing.foreseen_findings import findings_caused
@@ -183,6 +184,7 @@ class _SeasonFiles(FileFlow):
         coming = outcome.events if outcome and not outcome.again else ()
         return {
             "overriding": overrides_foreseen(ledger, coming),
+            "raised": signals_of_preview(ledger, coming, own_overrides=False),
             "caused": findings_caused(ledger, coming),
         }
 

@@ -14,10 +14,12 @@ from ledger.cli.inspecting.wording import AnswerFormatter, code_name, join_parts
 from ledger.cli.opening import AsOf, Json, Season, ValidOn, option_date, parse_as_of, reading_ledger
 from ledger.cli.screen import All, ShortAnswer
 from ledger.inspection.scrutiny.matters import SeasonMatter, matters_heading, season_matters
-from ledger.inspection.signals.query import SignalsView, signals
+from ledger.inspection.signals.query import SignalsView, signals, signals_of_preview
 from ledger.inspection.signals.view import STRENGTHS, SignalView
 from ledger.kernel.bilingual import join_messages
 from ledger.kernel.chosen_language import in_chosen_language
+from ledger.kernel.events import AnyRecorded
+from ledger.ledger import Ledger
 
 app = typer.Typer()
 
@@ -40,6 +42,13 @@ def signals_command(
         matters = season_matters(ledger, season, point, on).listed(cluster)
         layout = _layout(AnswerFormatter(ledger, answer, season), answer, matters, whole=whole)
         layout.print(whole=whole)
+
+
+def foreseen_signal_lines(ledger: Ledger, events: Sequence[AnyRecorded]) -> Iterator[str]:
+    """Yield a line for each strong signal that the events of a dry run would raise."""
+    for signal in signals_of_preview(ledger, events):
+        says = in_chosen_language(signal.says)
+        yield tr("Sổ sẽ nêu dấu hiệu mạnh: {signal}", signal=says)
 
 
 def _layout(

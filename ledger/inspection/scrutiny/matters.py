@@ -26,7 +26,7 @@ from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.inspection.scrutiny.duplicates import SIGNAL_OF, reports_same_matter
 from ledger.inspection.signals.grants import award_as_recorded
-from ledger.inspection.signals.override_signals import is_harmless, is_strong
+from ledger.inspection.signals.override_signals import OVERRIDE, is_harmless, weighed_changes
 from ledger.inspection.signals.overturned import OVERTURNED
 from ledger.inspection.signals.postdated import POSTDATED
 from ledger.inspection.signals.query import SignalsView, read_record, signals
@@ -50,7 +50,7 @@ from ledger.projections.versions import GRACE, carried_from
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.award_state import state_pairs
 from ledger.questions.awarding.effect_table import EffectTable, effect_table
-from ledger.questions.inspecting.overrides import Override, changes_in
+from ledger.questions.inspecting.overrides import Override
 from ledger.questions.organising.season_streams import streams_of
 from ledger.questions.supposing.previews import unit_of
 from ledger.questions.working_year.calendar import (
@@ -283,7 +283,7 @@ def season_matters(
         read_record(ledger, reckoning, season, None),
         finding_list.findings if whole else substantive_findings(finding_list.findings),
         signal_list.signals,
-        changes_in(reckoning, season)[::-1],
+        weighed_changes(reckoning, season, signal_list.on)[::-1],
     )
     matters = matters_of(ledger, reckoning, checks)
     return SeasonMatters(
@@ -314,11 +314,12 @@ def matters_of(ledger: Ledger, reckoning: Reckoning, checks: CheckResults) -> li
         by_cluster[finding.cluster or ""].append(finding)
     # An override is filed under the cluster of its own signal, or else under its first cluster.
     # The cluster "" collects what belongs to no single one.
-    homes = {signal.key: signal.cluster for signal in checks.signals}
+    own_signals = _override_signals_by_position(checks.signals)
     for override in checks.overrides:
         is_local = override.units or len(override.clusters) <= 1
         first_cluster = next(iter(override.clusters), "") if is_local else ""
-        by_cluster[homes.get(_signal_key(override), first_cluster)].append(override)
+        own_signal = own_signals.get(override.event.position)
+        by_cluster[own_signal.cluster if own_signal else first_cluster].append(override)
     matters: list[SeasonMatter] = []
     for cluster, items in by_cluster.items():
         events = _cluster_events(reckoning, record.season, cluster)
@@ -374,16 +375,17 @@ def _cluster_matters(
     ]
 
 
-def _signal_key(override: Override) -> str:
-    """Return the key of the signal that reports an override, if one does."""
-    return f"OVERRIDE~{override.event.position}"
+def _override_signals_by_position(all_signals: Iterable[SignalView]) -> dict[int, SignalView]:
+    """Return the OVERRIDE signals by the position of each event that they report."""
+    overriding = (signal for signal in all_signals if signal.signal == OVERRIDE.code)
+    return {position: signal for signal in overriding for position in signal.positions}
 
 
 def _with_covering_signals(
     overrides: Iterable[Override], cluster_signals: Sequence[SignalView]
 ) -> Iterator[tuple[Override, SignalView | None]]:
     """Pair each override with its own signal, or else a strong one that cites one of its events."""
-    by_key = {signal.key: signal for signal in cluster_signals}
+    own_signals = _override_signals_by_position(cluster_signals)
     strong_by_position = {
         position: signal
         for signal in reversed(cluster_signals)  # so that the first signal wins
@@ -392,7 +394,7 @@ def _with_covering_signals(
     }
     for override in overrides:
         citing = (strong_by_position.get(link.event.position) for link in override.links)
-        yield override, by_key.get(_signal_key(override)) or next(filter(None, citing), None)
+        yield override, own_signals.get(override.event.position) or next(filter(None, citing), None)
 
 
 def _group_without_signal(remark: CheckRemark) -> object:
@@ -507,7 +509,7 @@ def _finding_units(
 
 def override_remark(reckoning: Reckoning, override: Override, on: date) -> CheckRemark:
     """Return the remark of an override or a plain correction."""
-    if is_harmless(reckoning, override, on) and not is_strong(reckoning, override, on):
+    if is_harmless(reckoning, override, on):
         fold, kind = "minor", "corrections"
     else:
         fold = "other"

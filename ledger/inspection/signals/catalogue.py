@@ -6,8 +6,7 @@ compare clusters, are called by name below. `@reckoned` caches a function of a `
 journal at a point in time. `Prices` are the points usually deducted for each kind of reprimand.
 
 Duplicates arise from CROSSED, the general signal that a command changed which awards a unit may
-get: a more specific signal often cites the same events. One such is BACKDATED: points changed after
-a result was notified, but were dated before that.
+get: a more specific signal often cites the same events.
 """
 
 from collections.abc import Callable, Container, Iterable, Sequence
@@ -119,17 +118,13 @@ def _self_score_signals(
 def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tuple[SignalView, ...]:
     """Drop each CROSSED signal whose events are all cited by signals at least as important.
 
-    `late` are the positions of changes after the result was notified. For these only
-    BACKDATED counts as a duplicate, because no other signal reports the timing.
+    `late` are the positions of changes after the result was notified, whose timing only CROSSED
+    reports. BACKDATED depends on the order of typing, so it stands in for no other signal.
     """
     weights: dict[int, tuple[bool, bool]] = {}
     for signal in sorted(signals, key=_weight):
-        if signal.signal != "CROSSED":
-            positions = (
-                position
-                for position in signal.positions
-                if signal.signal == "BACKDATED" or position not in late
-            )
+        if signal.signal not in {"CROSSED", "BACKDATED"}:
+            positions = (position for position in signal.positions if position not in late)
             weights |= dict.fromkeys(positions, _weight(signal))
 
     def is_repeat(signal: SignalView) -> bool:
@@ -143,7 +138,4 @@ def _without_repeats(signals: Sequence[SignalView], late: Container[int]) -> tup
 
 def _weight(signal: SignalView) -> tuple[bool, bool]:
     """Return a key that orders signals by importance: strong first, then not routine."""
-    # With an award at stake, BACKDATED has already judged whether the late document is to blame.
-    # It then counts as strong, so that CROSSED does not report the same events again.
-    is_judged = signal.signal == "BACKDATED" and signal.stake == "AWARD"
-    return is_judged or signal.strength == "STRONG", not signal.routine
+    return signal.strength == "STRONG", not signal.routine

@@ -10,19 +10,20 @@ items that an override could remove: findings (automatic reports of irregulariti
 for inspectors, strong or weak), ballot results, and matters before the council or an inspector.
 
 The major effects are changed outcomes and removed award findings, ballot results, strong signals
-and matters. A voiding or correction is also weighed by the findings on scores that it removed, and
-by text that it changed after others had received it. Other findings and weak signals that it
-removed are listed, but do not make the override's own signal strong (`override_signals.py`).
+and matters. A late entry, voiding or correction is also weighed by the other findings and weak
+signals that it removed, and by text that it changed after others had received it. An effect has a
+`gravity` if it clears a breach or moves a place that was notified, nominated, proposed or granted.
 
 A "span" is a pair of journal positions to compare. "Ceilings" cap a cluster's slots per award.
 `@reckoned` memoises a function of a `Reckoning`, a view of the journal at one point in time.
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from difflib import SequenceMatcher
+from enum import IntEnum
 from typing import Literal, NamedTuple
 
 from ledger.aggregates.award import AwardBallotRecorded
@@ -42,6 +43,7 @@ from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.inquiry import InquiryPut
 from ledger.aggregates.matter import MatterOpened
 from ledger.aggregates.objection import Objections
+from ledger.aggregates.scorecard import Layer, ResultNotified, Scorecard
 from ledger.aggregates.scorecard.movements import line_movements
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
@@ -73,6 +75,7 @@ from ledger.questions.quotations import (
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.finding_kinds import kind_by_code
 from ledger.questions.working_year.findings import Finding, findings
+from ledger.questions.working_year.findings.unrecorded_steps import rests_on_absence
 from ledger.rulebook.regulation import Regulation
 
 EffectKind = Literal["OUTCOME", "FINDING", "SIGNAL", "MATTER", "SCORING", "STATEMENT", "REMARK"]
@@ -103,6 +106,18 @@ _STAGES = {
 _LEFT_CLUSTER = AwardOutcome(left=True)
 
 
+class Gravity(IntEnum):
+    """How grave it is for a late entry or a correction to have an effect."""
+
+    NONE = 0
+    PROCEDURE = 1
+    """It cleared a finding that is not about awards or scores."""
+    SCORES = 2
+    """It cleared a finding on scores or a strong signal, or moved a notified place."""
+    AWARDS = 3
+    """It cleared a finding on awards, or moved a nominated, proposed or granted place."""
+
+
 class OverrideEffect(NamedTuple):
     """One consequence of an override: a changed outcome, or something that it removed.
 
@@ -116,6 +131,7 @@ class OverrideEffect(NamedTuple):
     says: str
     has_lapsed: bool = False
     lost_award_stage: str = ""
+    gravity: Gravity = Gravity.NONE
 
 
 class _Snapshot(NamedTuple):
@@ -128,8 +144,15 @@ class _Snapshot(NamedTuple):
     removable: Mapping[object, OverrideEffect]
     rules: Regulation
     minor: Mapping[object, OverrideEffect]
-    """All signals, and findings not on awards; they count if a voiding or correction ends them."""
+    """All signals and findings; they count if rewriting the past ends them."""
     known_year: SeasonSnapshot | None
+    notified_units: Collection[str]
+
+    @property
+    def points(self) -> dict[str, object]:
+        """Each unit's total, and its points by criterion."""
+        members = self.known_year.units.items() if self.known_year else ()
+        return {unit: (m.card.total, m.card.figures(Layer.COUNCIL)) for unit, m in members}
 
     def outcome_under(self, unit: str, cluster: str, ceilings: Mapping[str, int]) -> AwardOutcome:
         """Return a unit's outcome if its cluster had had these ceilings."""
@@ -141,6 +164,29 @@ class _Snapshot(NamedTuple):
             if result.cluster == cluster
         ]
         return replace(self.known_year, results=results).outcome(unit)
+
+    def gravity_of_move(self, unit: str, later: _Snapshot) -> Gravity:
+        """Return how grave it is that a unit's outcome has become that of the `later` snapshot.
+
+        A fact that only makes a unit ineligible moves no place; the breach has its own finding.
+        """
+        old, now = (snapshot.outcomes.get(unit, _LEFT_CLUSTER) for snapshot in (self, later))
+        if not (self.known_year and unit in self.outcomes):
+            return Gravity.NONE
+        changes_points = self.points != later.points
+        moved_awards = {*old.inside, *old.tied} - {*now.inside, *now.tied}
+        if old.inside or old.tied or old.outside or not old.open:  # a first quota moves nothing
+            moved_awards |= {*now.inside} - {*old.inside, *old.tied}
+        moved_awards |= {*old.inside} & {*now.tied}
+        if changes_points:
+            moved_awards |= {*old.open} ^ {*now.open}
+        if now.left and not old.left:
+            moved_awards |= {*old.open}
+        moved_awards |= {*old.nominated} - {*now.nominated} | {*old.granted} - {*now.granted}
+        if any(map(self.known_year.units[unit].award.stages_in_quota, moved_awards)):
+            return Gravity.AWARDS
+        is_notified = changes_points and unit in self.notified_units
+        return Gravity.SCORES if moved_awards and is_notified else Gravity.NONE
 
     def describe_lost_award(self, unit: str, later: AwardOutcome) -> str:
         """Describe the grant, proposal or nomination whose award a unit loses in `later`.
@@ -167,11 +213,7 @@ class _Snapshot(NamedTuple):
 
 def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
     """Return what an override changed, most important first, ignoring typos corrected since."""
-    rewrites_history = any(
-        event.corrects or event.inserted_at or type(event.facts) is EnteredInError
-        for event in (link.event for link in override.links)
-    )
-    comparisons = (major_effects, _minor_removals) if rewrites_history else (major_effects,)
+    comparisons = (major_effects, _minor_removals) if override.rewrites_past else (major_effects,)
     differing = (
         effect
         for span in override.spans
@@ -191,6 +233,31 @@ def effects_of(reckoning: Reckoning, override: Override, on: date) -> list[Overr
         # The command openly settles the disagreement, so ending it is not a hidden removal.
         effects = {effect: None for effect in effects if effect.kind != "MATTER"}
     return sorted(effects, key=lambda effect: [*EFFECT_KINDS].index(effect.kind))
+
+
+def grave_effects(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
+    """Return the breaches that rewriting the past cleared and the places it moved, gravest first.
+
+    The fix of a typo on which nothing relied is measured from before that typo, so to undo the
+    typo's own effect counts for nothing.
+    """
+    effects: list[OverrideEffect] = []
+    for span in override.spans if override.rewrites_past else ():
+        first, last = span.chain_span
+        if override.is_clerical and span.before_typo:
+            first = min(first, span.before_typo)
+        measured = span._replace(chain_span=(first, last))
+        for compare in (major_effects, _minor_removals):
+            effects += compare(reckoning, override.season, measured, on)
+    # A corrected fact that bars a holder takes its award away, with or without a quota.
+    weighed = (
+        effect._replace(gravity=Gravity.AWARDS)
+        if effect.lost_award_stage and override.corrects
+        else effect
+        for effect in effects
+    )
+    grave = dict.fromkeys(effect for effect in weighed if effect.gravity and not effect.has_lapsed)
+    return sorted(grave, key=lambda effect: (-effect.gravity, not effect.lost_award_stage))
 
 
 @reckoned
@@ -219,7 +286,8 @@ def major_effects(
         )
         if not _outcome_changes(old, now) & _outcome_changes(at_first, at_last):
             continue
-        says = "; ".join(words for _, words in differences(old, now, after.rules, before.rules))
+        changes = differences(old, now, after.rules, before.rules)
+        says = join_messages("; ", (words for _, words in changes))
         # The change has lapsed if it makes no difference under the slots that were finally used.
         ceilings = dict(_final_ceilings(reckoning, season, span.cluster))
         has_lapsed = bool(ceilings) and not _outcome_changes(
@@ -227,7 +295,8 @@ def major_effects(
             after.outcome_under(unit, span.cluster, ceilings),
         )
         lost_award_stage = before.describe_lost_award(unit, now)
-        effects.append(OverrideEffect("OUTCOME", unit, says, has_lapsed, lost_award_stage))
+        gravity = before.gravity_of_move(unit, after)
+        effects.append(OverrideEffect("OUTCOME", unit, says, has_lapsed, lost_award_stage, gravity))
     removed_keys = first.removable.keys() - after.removable.keys() - last.removable.keys()
     return [*effects, *(effect for key, effect in before.removable.items() if key in removed_keys)]
 
@@ -248,7 +317,7 @@ def _final_ceilings(reckoning: Reckoning, season: str, cluster: str) -> tuple[tu
 def _minor_removals(
     reckoning: Reckoning, season: str, span: ClusterSpan, on: date
 ) -> list[OverrideEffect]:
-    """Return the weak signals, and findings not about awards, that an override removed."""
+    """Return the weak signals, and the findings other than open ones on awards, that it removed."""
     first, last = (
         snapshot_at(reckoning, season, span.cluster, on, position) for position in span.chain_span
     )
@@ -268,11 +337,21 @@ def _other_findings(all_findings: Sequence[Finding]) -> dict[object, OverrideEff
     for finding in all_findings:
         if (kind := kind_by_code(finding.code)).code != "AWARDS":
             counts[finding.code, finding.unit] += 1
-            effect = OverrideEffect(
-                "SCORING" if kind.serious else "REMARK", finding.unit, finding.says
+            effect = (
+                _removal("SCORING", finding, Gravity.SCORES)
+                if kind.serious
+                else _removal("REMARK", finding, Gravity.PROCEDURE)
             )
             effects[finding.code, finding.unit, counts[finding.code, finding.unit]] = effect
     return effects
+
+
+def _removal(kind: EffectKind, finding: Finding, gravity: Gravity) -> OverrideEffect:
+    """Return the effect of removing a finding. To fill in a missing record clears no breach."""
+    is_breach = not (rests_on_absence(finding) or finding.before_ledger)
+    return OverrideEffect(
+        kind, finding.unit, finding.says, gravity=gravity if is_breach else Gravity.NONE
+    )
 
 
 def _statement_effects(reckoning: Reckoning, override: Override) -> Iterator[OverrideEffect]:
@@ -355,18 +434,24 @@ def snapshot_at(
     all_findings = findings(cluster_dossier(earlier, season, cluster, on)) if exists else ()
     minor = _other_findings(all_findings)
     if record := season_record(earlier, season, on, members).clusters.get(cluster):
-        removable |= _award_findings(record, all_findings)
+        removable |= _award_findings(record, [f for f in all_findings if not f.cured_on])
+        minor |= _award_findings(record, all_findings)
         for signal in signals_within(earlier, record):
             unit = next(iter(signal.units), None)
             if signal.strength == "STRONG":
-                removable[signal.key] = OverrideEffect("SIGNAL", unit, signal.says)
+                removable[signal.key] = OverrideEffect(
+                    "SIGNAL", unit, signal.says, gravity=Gravity.SCORES
+                )
             minor[signal.key] = OverrideEffect("REMARK", unit, signal.says)
     day = _replay_day(earlier, year, season, cluster, on)
     # False: replay without the reviews.
     past = replayed_year(earlier, season, cluster, day, False) if members else None  # noqa: FBT003
     outcomes = {unit: history.outcome for unit, history in past.histories.items()} if past else {}
     rules = earlier.regulations.for_season(year, on)
-    return _Snapshot(outcomes, removable, rules, minor, past.now if past else None)
+    cards = (history for stream, history in histories.items() if Scorecard.owns(stream))
+    notices = (r for card in cards for r in standing(card) if type(r.facts) is ResultNotified)
+    notified_units = {Scorecard.part(notice.stream, "unit") for notice in notices}
+    return _Snapshot(outcomes, removable, rules, minor, past.now if past else None, notified_units)
 
 
 def _replay_day(reckoning: Reckoning, year: Season, season: str, cluster: str, on: date) -> date:
@@ -392,7 +477,7 @@ def _matters_and_ballots(events: Sequence[AnyRecorded]) -> Iterator[tuple[object
         on_award = type(event.facts) is AwardBallotRecorded
         has_passed = event.facts.met if on_award else event.facts.ballot.has_passed
         if on_award and not has_passed:
-            yield subject, OverrideEffect("FINDING", unit, says)
+            yield subject, OverrideEffect("FINDING", unit, says, gravity=Gravity.AWARDS)
         else:
             # The result is part of the key, so reversing it counts as removing it ("no longer …").
             yield (subject, has_passed), OverrideEffect("OUTCOME", unit, f"không còn «{says}»")
@@ -412,15 +497,14 @@ def _matters_and_ballots(events: Sequence[AnyRecorded]) -> Iterator[tuple[object
 def _award_findings(
     record: ClusterRecord, all_findings: Sequence[Finding]
 ) -> dict[object, OverrideEffect]:
-    """Return the open findings on awards and grades, by code, unit and award."""
+    """Return the findings on awards and grades, by code, unit and award."""
     steps = record.dossier.events_of(Event, "award", "grade")
     levels = {r.position: getattr(r.facts, "level", None) for r in steps}
     effects: dict[object, OverrideEffect] = {}
     for finding in all_findings if levels else ():
-        is_open_on_award = finding.cured_on is None and kind_by_code(finding.code).code == "AWARDS"
-        if is_open_on_award and not finding.only_unrecorded:
+        if kind_by_code(finding.code).code == "AWARDS" and not finding.only_unrecorded:
             key = (finding.code, finding.unit, *map(levels.get, finding.positions[:1]))
-            effects[key] = OverrideEffect("FINDING", finding.unit, finding.says)
+            effects[key] = _removal("FINDING", finding, Gravity.AWARDS)
     return effects
 
 

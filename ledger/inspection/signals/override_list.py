@@ -16,7 +16,7 @@ from ledger.aggregates.erasure_register import ErasureOrdered
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.inspection.signals.override_effects import EffectKind, effects_of
-from ledger.inspection.signals.override_signals import is_harmless, is_strong
+from ledger.inspection.signals.override_signals import is_harmless, is_strong, weighed_changes
 from ledger.inspection.signals.override_wording import (
     describe_override,
     names_other_body,
@@ -157,7 +157,7 @@ def ranked_overrides(
         return not is_strong(reckoning, override, on), -override.event.position
 
     seasons = [season] if season else reckoning.states(Season)
-    changes = (change for code in seasons for change in changes_in(reckoning, code))
+    changes = (change for code in seasons for change in weighed_changes(reckoning, code, on))
     notable: list[Override] = []
     harmless: list[Override] = []
     for override in sorted(filter(matches, changes), key=rank):

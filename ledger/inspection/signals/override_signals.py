@@ -4,13 +4,12 @@ An override is a command that overrules another organisation or a settled result
 of points after the unit was notified of them. `override_effects.py` works out what it changed, and
 `override_wording.py` describes it. This module decides if it is "strong", and so gets a signal:
 
-- A correction that takes a nominated, proposed or granted award from a unit is always strong,
-  because the ledger cannot tell a true correction from a false one.
-- Clerical work is weak for 14 days, unless somebody objects: a first entry from a document after
-  the decision was entered, or a fix of the typist's own typo on which nothing has relied.
-- An organisation that restores its own event stays weak. The signal is on whoever voided it.
-- An override that only changed an outcome adds no signal if another strong signal cites it, unless
-  it is a correction that takes an award. A correction and its undoing are one signal.
+- A late entry, correction or voiding is always strong if it clears a breach, or moves a place that
+  was notified, nominated, proposed or granted. The ledger cannot tell a true one from a false one.
+- Otherwise clerical work is weak, unless somebody objects: a late entry, the fix of one's own typo
+  on which nothing relied, and an organisation's restoring of its own event.
+- One typist's late entries and corrections of one day are one signal. So are a correction and its
+  undoing. Another override that only changed an outcome adds none if a strong signal cites it.
 
 Each of an override's `links` pairs one of its events with the `earlier` one that it overrides. An
 outcome is the awards that a unit may get, a place is a quota slot, and ceilings cap the slots to
@@ -18,18 +17,21 @@ fill. A span has the positions before and after an override, alone (`command_spa
 the corrections of its typos (`chain_span`). A `Reckoning` is the journal at a point in time.
 """
 
-from collections.abc import Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import date
+from typing import NamedTuple
 
 from ledger.aggregates.award import Award, AwardNominated
 from ledger.aggregates.scorecard import Scorecard
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.override_effects import (
     EFFECT_KINDS,
+    Gravity,
     OverrideEffect,
     effects_of,
-    major_effects,
+    grave_effects,
     snapshot_at,
 )
 from ledger.inspection.signals.override_wording import cleared_by_day, signal_sentence
@@ -44,9 +46,7 @@ from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.projections.versions import is_correction, mistaken_positions
 from ledger.questions.awarding.empty_places import vacated_places
-from ledger.questions.inspecting.overrides import (
-    Override,
-)
+from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.quotations import (
     capitalise,
 )
@@ -58,6 +58,28 @@ OVERRIDE = SignalKind(
     rests_on="FACT",
 )
 
+_MOST_NAMED = 3
+"""How many of a typist's entries of one day their signal describes; the rest are counted."""
+
+
+class _Report(NamedTuple):
+    """A strong override, the strong ones that undo it, and its effects other than remarks."""
+
+    override: Override
+    gravity: Gravity
+    undoing: Sequence[Override]
+    effects: Sequence[OverrideEffect]
+
+
+def weighed_changes(
+    reckoning: Reckoning, season: str, on: date, streams: Collection[str] | None = None
+) -> list[Override]:
+    """Return `changes_in`, with those of the entries that are only late which are strong."""
+    changes = changes_in(reckoning, season, streams, with_late=True)
+    return [
+        change for change in changes if not change.is_only_late or is_strong(reckoning, change, on)
+    ]
+
 
 def is_strong(reckoning: Reckoning, override: Override, on: date) -> bool:
     """Return whether an override deserves a strong signal.
@@ -65,13 +87,13 @@ def is_strong(reckoning: Reckoning, override: Override, on: date) -> bool:
     A plain correction (of one's own entry, on which nothing relied) is not strong merely
     because it changed an outcome.
     """
-    if override.objections or _awards_taken(reckoning, override, on):
+    if override.objections or _gravity(reckoning, override, on):
         return True
     # A REMARK is the loss of a minor finding or weak signal. An effect `has_lapsed` if it only
     # changed a slot for an award that nobody requested in the end.
     minor_kinds = {"REMARK", "OUTCOME"} if override.is_plain else {"REMARK"}
     return (
-        not override.is_clerical
+        not (override.is_clerical or override.is_only_late)
         and any(
             not (effect.kind in minor_kinds or effect.has_lapsed)
             for effect in effects_of(reckoning, override, on)
@@ -80,22 +102,12 @@ def is_strong(reckoning: Reckoning, override: Override, on: date) -> bool:
     )
 
 
-def _awards_taken(reckoning: Reckoning, override: Override, on: date) -> list[OverrideEffect]:
-    """Return the effects by which a correction cost units awards they were put forward for.
-
-    Even a clerical correction counts: the ledger cannot tell a true correction from a false
-    one, and a nomination, proposal or grant relied on the old figure. A correction of such an
-    award event itself is weighed like any other override.
-    """
-    streams = [link.event.stream for link in override.links if link.event.corrects]
-    if not (streams and override.is_after_awards) or any(map(Award.owns, streams)):
-        return []
-    effects = (
-        effect
-        for span in override.spans
-        for effect in major_effects(reckoning, override.season, span, on)
-    )
-    return [effect for effect in effects if effect.lost_award_stage and not effect.has_lapsed]
+def _gravity(reckoning: Reckoning, override: Override, on: date) -> Gravity:
+    """Return the gravity of an override's gravest effect."""
+    if cleared_by_day(override):
+        return Gravity.AWARDS
+    effects = grave_effects(reckoning, override, on)
+    return effects[0].gravity if effects else Gravity.NONE
 
 
 def _follows_places(reckoning: Reckoning, override: Override, on: date) -> bool:
@@ -135,21 +147,19 @@ def _follows_places(reckoning: Reckoning, override: Override, on: date) -> bool:
 def is_harmless(reckoning: Reckoning, change: Override, on: date) -> bool:
     """Return whether a plain correction fixed a typo in time, or had no effect at all.
 
-    It is never harmless if it cost a unit an award, or its new date hid a breach of the rules.
+    An entry that is only late is harmless too. Neither is if it is strong.
     """
-    is_plain = change.is_plain and not (
-        cleared_by_day(change) or _awards_taken(reckoning, change, on)
-    )
-    return is_plain and (change.is_clerical or not effects_of(reckoning, change, on))
+    if not (change.is_plain or change.is_only_late) or is_strong(reckoning, change, on):
+        return False
+    return change.is_clerical or not effects_of(reckoning, change, on)
 
 
 def override_signals(
     reckoning: Reckoning, overrides: Sequence[Override], on: date, others: Sequence[SignalView]
 ) -> Iterator[SignalView]:
-    """Yield a signal for each strong override, sorted before all other kinds.
+    """Yield the signals of the strong overrides, sorted before all other kinds.
 
-    If one of the `others` already covers all that the override did, yield that signal instead.
-    A correction and its undoing share one signal, if both are strong.
+    If one of the `others` already covers all that an override did, yield that signal instead.
     """
     strong_signal_at = {
         position: signal
@@ -162,21 +172,73 @@ def override_signals(
     }
     # `entry` is the key of an override's command, and `undone_entry` of the one that it undoes.
     undone_keys = {key: undo.undone_entry for key, undo in strong.items() if undo.undoes}
+    by_typing_day = defaultdict[object, list[_Report]](list)
     for key, override in strong.items():
         if undone_keys.get(key) in strong and not override.objections:
             continue  # it is reported with the override that it undoes
         effects = [
             effect for effect in effects_of(reckoning, override, on) if effect.kind != "REMARK"
         ]
+        gravity = _gravity(reckoning, override, on)
         undoing = [strong[undo_key] for undo_key, target in undone_keys.items() if target == key]
         only_moves_outcome = {effect.kind for effect in effects} == {"OUTCOME"}
         cited_positions = strong_signal_at.keys() & _chain_positions(override, overrides)
-        lost_awards = _awards_taken(reckoning, override, on)
-        if only_moves_outcome and cited_positions and not (override.objections or lost_awards):
+        if override.rewrites_past:
+            by_typing_day[override.typing_day].append(_Report(override, gravity, undoing, effects))
+        elif only_moves_outcome and cited_positions and not override.objections:
             yield _at_the_top(strong_signal_at[min(cited_positions)])
-            continue
-        signal = _own_signal(reckoning, override, on, undoing, effects, lost_awards=lost_awards)
-        yield _at_the_top(signal)
+        else:
+            yield _at_the_top(
+                _own_signal(reckoning, _Report(override, gravity, undoing, effects), on)
+            )
+    for typing_day, reports in by_typing_day.items():
+        weak_entries = [
+            override
+            for override in overrides
+            if override.typing_day == typing_day
+            and override.rewrites_past
+            and override.entry not in strong
+            and not is_harmless(reckoning, override, on)
+        ]
+        yield _signal_of_day(reckoning, reports, weak_entries, on)
+
+
+def _signal_of_day(
+    reckoning: Reckoning, reports: Sequence[_Report], weak_entries: Sequence[Override], on: date
+) -> SignalView:
+    """Return the one signal of a typist's late entries and corrections of a day.
+
+    It has the key of the first strong entry, so that a further entry reopens a closed matter.
+    """
+    gravest_first = sorted(
+        reports, key=lambda report: (-report.gravity, not report.override.objections)
+    )
+    signals = [_own_signal(reckoning, report, on) for report in gravest_first]
+    sentences = [signal.says for signal in signals[:_MOST_NAMED]]
+    if unnamed := len(signals[_MOST_NAMED:]) + len(weak_entries):
+        sentences.append(
+            phrase("Cùng ngày, người này còn ghi muộn hoặc sửa {count} việc.", count=unnamed)
+        )
+    positions = {position for signal in signals for position in signal.positions}
+    positions.update(link.event.position for entry in weak_entries for link in entry.links)
+    signal = replace(
+        signals[0],
+        key=signal_key(reports[0].override),
+        says=join_messages(" ", sentences),
+        units=tuple(dict.fromkeys(unit for signal in signals for unit in signal.units)),
+        positions=tuple(sorted(positions)),
+        other_clusters=tuple(sorted({signal.cluster for signal in signals} - {signals[0].cluster})),
+    )
+    is_only_on_procedure = all(
+        report.gravity is Gravity.PROCEDURE and not (report.effects or report.override.objections)
+        for report in reports
+    )
+    return signal if is_only_on_procedure else _at_the_top(signal)
+
+
+def signal_key(override: Override) -> str:
+    """Return the key of the signal that begins with an override."""
+    return f"{OVERRIDE.code}~{override.event.position}"
 
 
 def _chain_positions(override: Override, overrides: Sequence[Override]) -> Iterator[int]:
@@ -199,18 +261,12 @@ def _home_cluster(reckoning: Reckoning, override: Override, units: Sequence[str]
     return next(clusters_of_units, None) or next(iter(override.clusters or roster_by_cluster), "")
 
 
-def _own_signal(
-    reckoning: Reckoning,
-    override: Override,
-    on: date,
-    undoing: Sequence[Override],
-    effects: Sequence[OverrideEffect],
-    *,
-    lost_awards: Sequence[OverrideEffect],
-) -> SignalView:
+def _own_signal(reckoning: Reckoning, report: _Report, on: date) -> SignalView:
     """Return the OVERRIDE signal of a strong override, and of the overrides that undo it."""
-    kinds = dict.fromkeys(effect.kind for effect in effects)
-    affected_units = [effect.unit for effect in effects if effect.unit]
+    override, _, undoing, effects = report
+    grave = grave_effects(reckoning, override, on)
+    kinds = dict.fromkeys(effect.kind for effect in effects or grave)
+    affected_units = [effect.unit for effect in effects or grave if effect.unit]
     # The affected units that the override itself names come first.
     named_units = [unit for unit in override.units if unit in affected_units]
     units = [*dict.fromkeys(named_units + affected_units)] or override.units
@@ -222,12 +278,12 @@ def _own_signal(
     home = _home_cluster(reckoning, override, units)
     level: StakeLevel = "AWARD" if kinds.keys() & {"OUTCOME", "FINDING"} else "NONE"
     is_on_points = [*kinds] == ["OUTCOME"] and Scorecard.owns(override.event.stream)
-    computed_stake = (
-        _stake(reckoning, override, home, units, on) if lost_awards or is_on_points else None
-    )
+    moves_place = any(effect.kind == "OUTCOME" for effect in grave)
+    has_stake = is_on_points or (moves_place and not Award.owns(override.event.stream))
+    computed_stake = _stake(reckoning, override, home, units, on) if has_stake else None
     events = [link.event for command in (override, *undoing) for link in command.links]
     return OVERRIDE.signal(
-        join_messages(" ", (signal_sentence(reckoning, override, units, lost_awards), *undo_note)),
+        join_messages(" ", (signal_sentence(reckoning, override, units, grave), *undo_note)),
         cluster=home,
         units=units,
         about=[str(override.event.position)],

@@ -22,7 +22,9 @@ from ledger.inspection.signals.override_effects import OverrideEffect
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.events import AnyRecorded, EnteredInError, NameCorrected
+from ledger.kernel.values import DocumentRef
 from ledger.projections.history import units_of
+from ledger.questions.answer import documents_of
 from ledger.questions.inspecting.override_tracker import OverrideLink
 from ledger.questions.inspecting.overrides import (
     Override,
@@ -141,9 +143,9 @@ def signal_sentence(
     reckoning: Reckoning,
     override: Override,
     units: Sequence[str],
-    lost_awards: Sequence[OverrideEffect],
+    grave_effects: Sequence[OverrideEffect],
 ) -> str:
-    """Return the sentence of the signal: who did what, to which units."""
+    """Return the sentence of the signal: who did what to which units, and its gravest effects."""
     year = reckoning.state(Season, override.season)
     day = year.clamp_date(override.event.on) if year.starts_on else override.event.on
     role = phrase(override.by.role.called(reckoning.regulations.for_season(year, day).names))
@@ -151,22 +153,35 @@ def signal_sentence(
     def name(unit: str) -> str:
         return reckoning.state(Unit, unit).names.on(day) or unit
 
-    if units and lost_awards:
-        # It says who corrected what, and which stage of an award each losing unit had reached.
-        holdings = (
-            phrase("{unit} đã được {step}", unit=name(effect.unit), step=effect.lost_award_stage)
-            for effect in lost_awards
-            if effect.unit
+    deed = describe_override(override)
+    if grave_effects and (document := _document_of(override)):
+        deed = join_messages("", (deed, " (", document.printed, ")"))
+    sentence = phrase("{who} {deed}.", who=role, deed=deed)
+    if units:
+        sentence = join_messages(": ", (with_others(name(units[0]), len(units) - 1), sentence))
+    places = [effect for effect in grave_effects if effect.kind == "OUTCOME" and effect.unit]
+    breaches = [effect for effect in grave_effects if effect.kind != "OUTCOME"]
+    holdings = [
+        phrase("{unit} đã được {step}", unit=name(unit), step=stage)
+        for _, unit, _, _, stage, _ in places
+        if unit and stage
+    ]
+    sentences = [sentence]
+    if holdings:
+        held = join_messages("; ", holdings)
+        sentences.append(phrase("{held}, nay mất suất đó.", held=held))
+    elif places:
+        moved_unit = name(places[0].unit or "")
+        sentences.append(
+            phrase("Kết quả của {unit} đổi: {change}.", unit=moved_unit, change=places[0].says)
         )
-        return phrase(
-            "{unit}: {who} sửa {entry} ngày {day} khi {held}. Lần sửa làm đổi kết quả đó.",
-            unit=name(units[0]),
-            who=role,
-            entry=_event_phrase(override.event),
-            day=override.event.on,
-            held=join_messages("; ", holdings),
-        )
-    deed = phrase("{who} {deed}.", who=role, deed=describe_override(override))
-    return (
-        join_messages(": ", (with_others(name(units[0]), len(units) - 1), deed)) if units else deed
-    )
+    if breaches:
+        sentences.append(phrase("Sổ không còn nêu: «{breach}».", breach=breaches[0].says))
+    return join_messages(" ", sentences)
+
+
+def _document_of(override: Override) -> DocumentRef | None:
+    """Return the document of the entry that an override records or, failing that, voids."""
+    _, event, earlier, _ = override.links[0]
+    entry = earlier if earlier and type(event.facts) is EnteredInError else event
+    return entry.source or next(iter(documents_of(entry.facts)), None)

@@ -9,28 +9,31 @@ A `Reckoning` is a cached view of the journal at a point in time (a `Cut`). A `S
 the input data that the signals are computed from, grouped by cluster of competing units.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import date
 from decimal import Decimal
+from itertools import chain
 
 from ledger.aggregates.cluster import Cluster
+from ledger.aggregates.objection import EntryObjected
 from ledger.aggregates.season import Season
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.catalogue import signals_in
-from ledger.inspection.signals.override_signals import override_signals
+from ledger.inspection.signals.override_signals import is_strong, override_signals, weighed_changes
 from ledger.inspection.signals.record import SeasonRecord, season_record
 from ledger.inspection.signals.view import SignalView
-from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.events import STREAMS, AnyRecorded
+from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Unknown
 from ledger.ledger import Ledger
-from ledger.projections.projection import kind_of
+from ledger.projections.history import units_of
+from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.inspecting.document import units_citing
-from ledger.questions.inspecting.overrides import Override, changes_in
+from ledger.questions.inspecting.overrides import Override
 from ledger.questions.inspecting.signatures import cited_pdfs
-from ledger.questions.supposing.previews import unit_of
+from ledger.questions.organising.season_streams import season_of, season_partitions
+from ledger.questions.supposing.previews import before_and_after, unit_of
 from ledger.questions.working_year.findings.signed_papers import streams_outside_seasons
 
 _MOST_CITING_UNITS = 4
@@ -74,13 +77,13 @@ def signals(
     other_streams = streams_outside_seasons([rules.id], record.clusters, record.units)
     unsorted_signals = signals_in(reckoning, record, cited_pdfs(ledger, season, cut, other_streams))
     sorted_signals = rank_with_overrides(
-        reckoning, unsorted_signals, changes_in(reckoning, season), record.on
+        reckoning, unsorted_signals, weighed_changes(reckoning, season, record.on), record.on
     )
     return SignalsView(
         as_of=cut_view(point_in_time), valid_on=valid_on, season=season, cluster=cluster,
         on=record.on, regulation=rules.id,
         regulation_status=ledger.regulations.status(rules, year, record.on, cut),
-        signals=tuple(s for s in sorted_signals if cluster in {None, s.cluster}),
+        signals=tuple(s for s in sorted_signals if cluster in {None, s.cluster, *s.other_clusters}),
     )  # fmt: skip
 
 
@@ -117,41 +120,93 @@ def read_record(
     return record
 
 
-def signals_of_preview(ledger: Ledger, events: Sequence[AnyRecorded]) -> tuple[SignalView, ...]:
+def signals_of_preview(
+    ledger: Ledger, events: Sequence[AnyRecorded], *, own_overrides: bool = True
+) -> tuple[SignalView, ...]:
     """Return the strong signals that a previewed command would create or enlarge.
 
-    `events` are the command's events, not yet recorded. Only the clusters of the units that
-    they concern are read, and those of units that cite the same evidence files. Other
-    comparisons with the rest of the season are missing.
+    `events` are the command's events, not yet recorded. A page that shows `overrides_foreseen`
+    can leave out the signals of the command's `own_overrides`.
     """
-    unit_events = [event for event in events if unit_of(event)]
-    if not unit_events:
-        return ()
-    # `cut` is the point in time just before the command.
-    stream, cut = unit_events[0].stream, Cut(events[0].position - 1)
-    season = STREAMS[kind_of(stream)].part(stream, "season")
-    only = {
-        *filter(None, map(unit_of, unit_events)),
-        *units_citing(ledger, season, unit_events, _MOST_CITING_UNITS),
-    }
+    by_season = previewed_signals_by_season(ledger, events, own_overrides=own_overrides)
+    return tuple(chain.from_iterable(by_season.values()))
 
-    def strong(reckoning: Reckoning) -> list[SignalView]:
-        record = season_record(reckoning, season, ledger.today(), only)
-        strong_signals = (
-            signal for signal in signals_in(reckoning, record) if signal.strength == "STRONG"
-        )
-        return sorted(strong_signals, key=lambda signal: signal.order)
 
-    recorded = ledger.reckoning(cut)
-    after = strong(recorded.supposing(events))
-    before = {signal.key: _size(signal) for signal in strong(recorded)} if after else {}
-    # Keep the new signals, and those that grew and cite one of the command's events.
-    return tuple(
-        signal
-        for signal in after
-        if signal.key not in before
-        or (_size(signal) > before[signal.key] and signal.positions[-1] > cut.position)
-    )
+def previewed_signals_by_season(
+    ledger: Ledger, events: Sequence[AnyRecorded], *, own_overrides: bool = True
+) -> dict[str, list[SignalView]]:
+    """Return `signals_of_preview` by season.
+
+    Only the clusters that the events concern are read, and those of units that cite the same
+    evidence files. Other comparisons with the rest of the season are missing.
+    """
+    if not events:
+        return {}
+    before, after = before_and_after(ledger, events)
+    objected = [event.facts.entry for event in events if type(event.facts) is EntryObjected]
+    subjects = [*events, *before.events_at(objected)]
+    streams = {event.stream for event in subjects}
+    codes, today = {*map(season_of, streams)}, ledger.today()
+    by_season = {}
+    for season, year in after.states(Season).items():
+        if not (year.starts_on and codes & {season, None}):
+            continue
+        units = _units_to_read(ledger, after, season, subjects)
+        strong_signals = _strong_signals(after, season, today, units)
+        sizes = {
+            signal.key: _size(signal)
+            for signal in (_strong_signals(before, season, today, units) if strong_signals else ())
+        }
+        # Keep the new signals, and those that grew and cite one of the command's events.
+        raised = [
+            signal
+            for signal in strong_signals
+            if signal.key not in sizes
+            or (_size(signal) > sizes[signal.key] and signal.positions[-1] >= events[0].position)
+        ]
+        strong_before = {change.entry for change in _strong_changes(before, season, today, streams)}
+        overrides = [
+            change
+            for change in _strong_changes(after, season, today, streams)
+            if change.entry not in strong_before
+            and (own_overrides or change.event.position < events[0].position)
+        ]
+        by_key = {
+            signal.key: signal
+            for signal in (*override_signals(after, overrides, today, strong_signals), *raised)
+        }
+        by_season[season] = sorted(by_key.values(), key=lambda signal: signal.order)
+    return by_season
+
+
+def _units_to_read(
+    ledger: Ledger, reckoning: Reckoning, season: str, events: Sequence[AnyRecorded]
+) -> set[str]:
+    """Return the units whose clusters' signals some events may change."""
+    units = {unit for event in events for unit in units_of(event)}
+    if unit_events := [event for event in events if unit_of(event)]:
+        return units | {*units_citing(ledger, season, unit_events, _MOST_CITING_UNITS)}
+    streams = {event.stream for event in events if season_of(event.stream) == season}
+    clusters = season_partitions(reckoning, season, streams) if streams and not units else ()
+    members = rosters(reckoning, season)
+    return units | {unit for cluster in clusters for unit, _ in members.get(cluster, ())}
+
+
+def _strong_signals(
+    reckoning: Reckoning, season: str, on: date, units: Collection[str]
+) -> list[SignalView]:
+    """Return the strong signals, other than OVERRIDE, in the clusters of some units."""
+    if not (units and reckoning.state(Season, season).starts_on):
+        return []
+    record = season_record(reckoning, season, on, units)
+    return [signal for signal in signals_in(reckoning, record) if signal.strength == "STRONG"]
+
+
+def _strong_changes(
+    reckoning: Reckoning, season: str, on: date, streams: Collection[str]
+) -> list[Override]:
+    changes = weighed_changes(reckoning, season, on, streams)
+    return [change for change in changes if is_strong(reckoning, change, on)]
 
 
 def _size(signal: SignalView) -> tuple[Decimal, int]:

@@ -114,6 +114,8 @@ class SignalView:
     """The condition of its `scenario`, such as «Nếu không có việc này»."""
     table: Annotated[EffectTable | None, Field(exclude=True)] = None
     """The units as they are and as they would be. `at_stake` has `supposes` and its lines."""
+    other_clusters: Annotated[tuple[str, ...], Field(exclude=True)] = ()
+    """The further clusters that a typist's entries of one day concern."""
 
     @property
     def order(self) -> tuple[int, int, bool, int, Decimal]:

@@ -16,6 +16,7 @@ council's decision before the scorecard is locked settles only its own criteria.
 A body's own document ("paper"), entered for it under the document's date, is an override only if
 the body objects, if it repeats a vote or decision, or if it changes what a notice, vote or decision
 of a later day relied on. The same day counts as later once 14 days (the "grace") have passed.
+Any other entry that is dated before a step which relied on it gets a link from `late_link`.
 
 A DERIVED event is computed by the ledger; a DEED took place whatever is corrected later.
 `carried_from` recognises a copy that the ledger replayed after a correction or a late document.
@@ -29,7 +30,7 @@ from typing import Literal, NamedTuple
 
 from ledger.aggregates.award import AwardNominated, AwardReviewFlagged
 from ledger.aggregates.council import Council
-from ledger.aggregates.dispute import DisagreementRaised, PositionStated
+from ledger.aggregates.dispute import DisagreementRaised, Dispute, PositionStated
 from ledger.aggregates.document_register import is_same_document
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.objection import EntryObjected
@@ -53,6 +54,7 @@ from ledger.aggregates.scorecard.movements import (
 from ledger.kernel.code_names import name_codes
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event
 from ledger.kernel.fields import STATED, fields_with
+from ledger.projections.day_order import given_day
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.projections.versions import (
@@ -65,10 +67,9 @@ from ledger.projections.versions import (
     keeps_agreed,
     mistaken_positions,
     typist,
-    went_by_paper,
 )
 from ledger.questions.answer import documents_of
-from ledger.questions.inspecting.required_steps import is_requested_by
+from ledger.questions.inspecting.required_steps import is_requested_by, is_task_of
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import season_of
 
@@ -96,6 +97,8 @@ _DEPENDENCY_KINDS: Mapping[str, tuple[Sequence[str], Sequence[str]]] = {
 The first list has the kinds of stream that count if they are about the same unit or about none.
 The second has those that count whichever member of the cluster they are about.
 """
+_OF_WHOLE_CLUSTER = {"meeting", "dispute", "criteria", "reprimand"}
+"""The kinds of stream whose late entries can bear on any later notice, vote or decision."""
 _EXCHANGES = ("dispute", "complaint", "inquiry", "scorecard.explanation")
 """Topic prefixes of the events by which organisations reply to each other."""
 _STEPS = {
@@ -117,6 +120,14 @@ class OverrideLink(NamedTuple):
     event: AnyRecorded
     earlier: AnyRecorded | None = None
     dependent: AnyRecorded | None = None
+
+
+def is_late(link: OverrideLink) -> bool:
+    """Return whether a link's event is dated before an already recorded step that relied on it."""
+    kind, event, _, dependent = link
+    if kind in {"BACKDATED", "LATE"} or is_inserted(event):
+        return True
+    return bool(dependent and _earliest_day(event) < dependent.on)
 
 
 def is_statement(event: AnyRecorded) -> bool:
@@ -165,6 +176,7 @@ class OverrideTracker:
 
     - `events_by_position`: all events by position.
     - `settling_events`: the notices, votes and decisions so far, under their `_dependency_keys`.
+    - `settled`: the same events, in order.
     - `exchanges`: the statements and replies so far, by stream.
     - `decided_on`: the latest effective date of any decision so far.
     - `overriding_positions`: the positions of events that changed something settled or another's.
@@ -187,6 +199,7 @@ class OverrideTracker:
         self.answers_referral = answers_referral
         self.opened_at, self.ends_on = openings[0].position, openings[-1].facts.ends_on
         self.settling_events: dict[object, list[AnyRecorded]] = defaultdict(list)
+        self.settled: list[AnyRecorded] = []
         self.exchanges: dict[str, list[AnyRecorded]] = defaultdict(list)
         self.decided_on = date.min
         self.overriding_positions: set[int] = set()
@@ -212,6 +225,7 @@ class OverrideTracker:
             if event.topic.startswith(_EXCHANGES):
                 self.exchanges[event.stream].append(event)
             if settles(event):
+                self.settled.append(event)
                 for key in _dependency_keys(event):
                     self.settling_events[key].append(event)
                 if event.facts.nature == "DECISION":
@@ -261,6 +275,26 @@ class OverrideTracker:
                 plain.append(OverrideLink("OWN", event, earlier))
         return links or plain
 
+    def late_link(self, act: Sequence[AnyRecorded]) -> OverrideLink | None:
+        """Return a link from a command without `links` to a later-dated step that relied on it."""
+        for event in self.versions.requested_events(act):
+            if event.facts.nature == "DERIVED" or not self._changes_opened_season(event, None):
+                continue
+            is_of_cluster = kind_of(event.stream) in _OF_WHOLE_CLUSTER
+            day = _earliest_day(event)
+            steps = self.settled if is_of_cluster else self._dependents(event, since=0)
+            later = [step for step in steps if day < step.on]
+            if is_inserted(event):
+                later += (old for old, _ in self._replayed_pairs(event.stream, act))
+            void = mistaken_positions(self.corrections) if later else ()
+            if step := _first_decision_or_notice(
+                step
+                for step in later
+                if step.position not in void and not self._is_requested(event, step, void)
+            ):
+                return OverrideLink("LATE", event, None, step)
+        return None
+
     def _is_out_of_scope(self, event: AnyRecorded, earlier: AnyRecorded | None) -> bool:
         """Return whether an event, which voids or replaces `earlier`, is not judged at all."""
         if event.facts.nature == "DERIVED" or (earlier and not _is_open_to_change(earlier)):
@@ -277,7 +311,7 @@ class OverrideTracker:
         )
         return affects_season and event.position > self.opened_at
 
-    def unsettled_by(self, act: Sequence[AnyRecorded]) -> dict[str, AnyRecorded]:
+    def _unsettled_by(self, act: Sequence[AnyRecorded]) -> dict[str, AnyRecorded]:
         """Map scorecards to the notice, lock or decision whose points a late document alters."""
         by_card = {}
         late_events = {event.stream: event for event in act if is_inserted(event)}
@@ -319,8 +353,12 @@ class OverrideTracker:
             if _change_amounts(old) != _change_amounts(new)
             or (is_kept and type(old.facts) is ScoresAgreed)
         )
-        affected_step = self.unsettled_by(act).get(event.stream) or next(changed_steps, None)
-        return [OverrideLink("LATE", event, None, affected_step)] if affected_step else []
+        affected_step = self._unsettled_by(act).get(event.stream) or next(changed_steps, None)
+        if not affected_step or self._is_requested(
+            event, affected_step, mistaken_positions(self.corrections)
+        ):
+            return []
+        return [OverrideLink("LATE", event, None, affected_step)]
 
     def _replayed_pairs(
         self, stream: str, act: Sequence[AnyRecorded]
@@ -357,8 +395,13 @@ class OverrideTracker:
             for step in dependents or self._dependents(earlier, since)
             if step.act != link.event.act
         ]
-        if earlier.source and is_version:  # it fixes the transcription of a document
-            dependents = [step for step in dependents if not went_by_paper(step, earlier)]
+        if earlier.source and is_version:  # a transcribed notice or vote did not rely on its typo
+            dependents = [
+                step
+                for step in dependents
+                if not step.facts.settles
+                or (step.stands_at != earlier.stands_at and step.act != earlier.act)
+            ]
         is_own = typist(earlier).body == typist(link.event).body
         return is_own and is_within_grace(link.event, earlier) and not dependents
 
@@ -466,7 +509,11 @@ class OverrideTracker:
             if _displaces(event, earlier) and self._is_valid(earlier):
                 return link._replace(kind="OTHERS")
             if link.dependent:
-                return link
+                # To review a self-score is the procedure. Only what relied on it is overridden.
+                is_review = (
+                    type(earlier.facts) is SelfScoreSubmitted and earlier.topic != event.topic
+                )
+                return link._replace(earlier=None) if is_review else link
         return self._council_size_link(event) if Meeting.owns(event.stream) else None
 
     def _voided_step(self, event: AnyRecorded) -> list[AnyRecorded]:
@@ -535,7 +582,12 @@ class OverrideTracker:
         """Return whether the council asked for an event in the disagreement that it decided."""
         stream = vars(decision.facts).get("dispute") or decision.stream
         history = [step for step in self.exchanges.get(stream, ()) if step.position not in void]
-        return not event.corrects and has_paper(event) and is_requested_by(history, event)
+        if event.corrects or not Dispute.owns(stream):
+            return False
+        # Points are asked for only once, and only as far as the decision explains them.
+        return is_requested_by(history, event) or (
+            any(is_task_of(step, event) for step in history) and self.is_required_step(event)
+        )
 
     def _first_reliance_position(self, event: AnyRecorded) -> int:
         """Return the first position at which anything can have relied on an event's subject."""
@@ -616,6 +668,11 @@ def _displaces(event: AnyRecorded, earlier: AnyRecorded) -> bool:
     is_own = event.by.body == earlier.whose
     next_paper = (event.by.body, event.whose) == (earlier.by.body, earlier.whose)
     return bool(season_of(event.stream)) and not (is_review or is_own or next_paper)
+
+
+def _earliest_day(event: AnyRecorded) -> date:
+    """Return the earliest day at which any reader may place an event."""
+    return min(_claimed_day(event), event.on, given_day(event) or event.on)
 
 
 def _claimed_day(event: AnyRecorded) -> date:

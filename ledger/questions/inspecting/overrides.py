@@ -17,26 +17,29 @@ is an organisation, and a paper a source document. A register is a stream outsid
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from functools import partial
 from itertools import chain, groupby
 from operator import attrgetter
 from typing import NamedTuple
 
-from ledger.aggregates.award import AwardDecided, AwardNominated, AwardProposed
 from ledger.aggregates.dispute import Dispute
 from ledger.aggregates.erasure_register import ErasureRegister
 from ledger.aggregates.name_register import NameRegister
 from ledger.aggregates.objection import EntryObjected, Objections
+from ledger.aggregates.scorecard import SelfScoreSubmitted
 from ledger.aggregates.season import Season, SeasonOpened
+from ledger.aggregates.unit import Unit
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.actors import Actor
 from ledger.kernel.events import AnyRecorded, EnteredInError
 from ledger.kernel.fields import values_in
-from ledger.kernel.values import LAST_POSITION, printed_day
+from ledger.kernel.values import VIETNAM, printed_day
 from ledger.projections.cluster_result import NO_CLUSTER
 from ledger.projections.entry_keys import EntryKey, entry_keys
 from ledger.projections.history import units_of
 from ledger.projections.versions import (
+    AMENDING,
     FactVersions,
     Undoing,
     is_within_grace,
@@ -49,15 +52,13 @@ from ledger.questions.inspecting.override_tracker import (
     OverrideKind,
     OverrideLink,
     OverrideTracker,
-    has_paper,
+    is_late,
     same_source,
     settles,
 )
 from ledger.questions.inspecting.required_steps import is_required_step
 from ledger.questions.organising.council_size import head_count
 from ledger.questions.organising.season_streams import season_of, season_partitions, streams_of
-
-_AWARD_STEPS = {AwardNominated, AwardProposed, AwardDecided}
 
 
 class ClusterSpan(NamedTuple):
@@ -72,16 +73,18 @@ class ClusterSpan(NamedTuple):
     chain_span: tuple[int, int]
     reentry_span: tuple[int, int] | None = None
     """Encloses a voiding and the re-entry of the same fact, if the command is one of the two."""
+    before_typo: int | None = None
+    """The position before the typo that the command fixes, if nothing relied on that typo."""
 
 
 @dataclass(frozen=True)
 class Override:
     """One command's override or plain correction in a season. Its events may lack erasable texts.
 
-    `is_clerical`: it is the first entry of a source document, or fixes the typist's own typo
-    before anything relied on it, both within `GRACE`; or a body restores its own event.
+    `is_clerical`: it is the late first entry of a document, or fixes the typist's own typo within
+    `GRACE` and before anything relied on it; or a body restores its own event.
+    `is_only_late`: it overrules nobody, and is an override only if its effects make it one.
     `undoes`: the correction that it reverts, or puts in force again.
-    `is_after_awards`: one of its clusters already had an award nomination, proposal or decision.
     `entry`, `undone_entry`: the keys (`entry_keys`) of this command and of the one it `undoes`.
     """
 
@@ -92,7 +95,7 @@ class Override:
     objections: tuple[AnyRecorded, ...] = ()
     council: str = ""
     undoes: Undoing | None = None
-    is_after_awards: bool = False
+    is_only_late: bool = False
     entry: object = None
     undone_entry: object = None
 
@@ -100,6 +103,22 @@ class Override:
     def is_plain(self) -> bool:
         """Whether a body only changed its own entry, on which nothing had relied."""
         return self.kinds == ("OWN",) and not self.objections
+
+    @property
+    def corrects(self) -> bool:
+        """Whether it corrects, voids or restores an event."""
+        events = (link.event for link in self.links)
+        return any(event.corrects or type(event.facts) is EnteredInError for event in events)
+
+    @property
+    def rewrites_past(self) -> bool:
+        """Whether it is a late entry or `corrects`. Answers by date show no trace of either."""
+        return self.corrects or any(map(is_late, self.links))
+
+    @property
+    def typing_day(self) -> tuple[str, date]:
+        """The person who typed it, and the day on which they did."""
+        return self.by.person, self.event.recorded_at.astimezone(VIETNAM).date()
 
     @property
     def losing_units(self) -> set[str]:
@@ -173,12 +192,16 @@ def has_day_of_document(event: AnyRecorded) -> bool:
 
 
 def changes_in(
-    reckoning: Reckoning, season: str, streams: Collection[str] | None = None
+    reckoning: Reckoning,
+    season: str,
+    streams: Collection[str] | None = None,
+    *,
+    with_late: bool = False,
 ) -> list[Override]:
     """Return a season's overrides and plain corrections in order.
 
     `streams` limits them to the clusters that have any of those; erasures and changes of persons'
-    names are always included.
+    names are always included. `with_late` adds the entries that are only late.
     """
     changes = [
         change
@@ -191,7 +214,10 @@ def changes_in(
     for entry, (*parts,) in groupby(
         sorted(changes, key=lambda change: change.event.position), attrgetter("entry")
     ):
-        first, *others = [part for part in parts if not part.is_plain] or parts
+        overriding = [part for part in parts if not part.is_only_late]
+        if not (overriding or with_late):
+            continue
+        first, *others = [part for part in overriding if not part.is_plain] or overriding or parts
         first_positions = {link.event.position for link in first.links}
         links = {
             link.event.position: link
@@ -208,7 +234,7 @@ def changes_in(
                 objections=_objections(reckoning).get(first.event.act, ()),
                 council=council,
                 undoes=next((part.undoes for part in parts if part.undoes), None),
-                is_after_awards=any(part.is_after_awards for part in parts),
+                is_only_late=not overriding,
                 entry=entry,
                 undone_entry=next((part.undone_entry for part in parts if part.undoes), None),
             )
@@ -224,14 +250,18 @@ def overrides_in(
 
 
 def changes_by(reckoning: Reckoning, act: Sequence[AnyRecorded]) -> list[Override]:
-    """Return the overrides and plain corrections of one command, one for each season affected.
+    """Return a command's overrides, plain corrections or late entries, in each season affected.
 
     The command's events may be recorded or come from a dry run.
     """
     streams = {r.stream for r in act if r.facts.nature not in {"DERIVED", "DEED"}}
     season_codes, positions = {*map(season_of, streams)}, {*map(BY_POSITION, act)}
     seasons = (code for code in reckoning.states(Season) if season_codes & {code, None})
-    changes = (change for season in seasons for change in changes_in(reckoning, season, streams))
+    changes = (
+        change
+        for season in seasons
+        for change in changes_in(reckoning, season, streams, with_late=True)
+    )
     return [change for change in changes if change.event.position in positions]
 
 
@@ -240,7 +270,7 @@ def clerical_entry_keys(reckoning: Reckoning, season: str, cluster: str) -> set[
     return {
         change.entry
         for change in _cluster_changes(reckoning, season, cluster)
-        if change.is_clerical
+        if change.is_clerical and not change.is_only_late
     }
 
 
@@ -342,55 +372,65 @@ def _cluster_changes(reckoning: Reckoning, season: str, cluster: str) -> list[Ov
         event.facts.entry for objections in _objections(reckoning).values() for event in objections
     }
     changes: list[Override] = []
-    typo_fixes: set[object] = set()
-    steps = (
-        event.position for event in versions.events.values() if type(event.facts) in _AWARD_STEPS
-    )
-    first_award = next(steps, LAST_POSITION)
     entry_of = entry_keys(versions.events.values())
+    # By entry: the position before it or, if it fixes a typo, before that typo.
+    starts: dict[object, int] = {}
+    typo_fixes: set[object] = set()
+    late_entries: set[object] = set()
     for entry, act, span in _entries_with_spans(versions.events.values(), entry_of):
-        position_before, last_position = span
+        starts[entry], last_position = span
         links = tracker.links(act)
+        late_link = None if links else tracker.late_link(act)
         retyped_events = tracker.reentered_events(act)
         tracker.remember(act, links)
-        contested_events = (
-            event
+        links = links or [
+            OverrideLink("CONTESTED", event)
             for event in act
             if event.position in objected_positions
             and event.entered_for
             and tracker.affects_season(event)
-        )
+        ]
+        is_only_late = not links
+        excused_entries = {
+            key
+            for key in typo_fixes & retyped_events.keys()
+            if same_source(retyped_events[key], act[0])
+        }
         corrected_entries = {*retyped_events}
-        if links := links or [OverrideLink("CONTESTED", event) for event in contested_events]:
-            # Is it mere clerical work? See `is_clerical` in `Override` for the three cases.
-            is_first = _is_first_entry(act, links) and not tracker.unsettled_by(act)
+        corrected_entries |= late_entries & {
+            entry_of(retyped_events[key]) for key in excused_entries
+        }
+        if links := links or [*filter(None, [late_link])]:
+            if is_first := all(map(_is_late_first_entry, links)):
+                late_entries.add(entry)
             is_clerical = is_first or tracker.restores_own(links)
             if all(map(tracker.corrects_own_typo, links)):
-                corrected_entries |= {entry_of(link.earlier) for link in links if link.earlier}
+                typos = {entry_of(link.earlier) for link in links if link.earlier}
                 if all(
                     is_within_grace(link.event, link.dependent) for link in links if link.dependent
                 ):
                     typo_fixes.add(entry)
                     is_clerical = all(_keeps_source_document(link, act) for link in links)
+                    starts[entry] = min(starts[key] for key in {entry, *typos} if key in starts)
+                # To drop another body's document must not look as if it had never been entered.
+                drops_document = not all(_keeps_source_document(link, act) for link in links)
+                corrected_entries |= typos - late_entries if drops_document else typos
+            starts[entry] = min(starts[key] for key in {entry, *excused_entries})
+            before_typo = starts[entry] if starts[entry] < span[0] else None
             undoes = versions.undoing(act)
             override = Override(
                 season,
                 tuple(links),
-                spans=(ClusterSpan(cluster, command_span=span, chain_span=span),),
+                spans=(ClusterSpan(cluster, span, chain_span=span, before_typo=before_typo),),
                 is_clerical=is_clerical,
                 undoes=undoes,
-                is_after_awards=first_award <= position_before,
+                is_only_late=is_only_late,
                 entry=entry,
                 undone_entry=undoes and entry_of(undoes.declaration),
             )
             changes.append(override)
         # Join this entry to those whose typos it corrects, so that they are measured together.
         if corrected_entries:
-            excused_entries = {
-                key
-                for key in typo_fixes & retyped_events.keys()
-                if same_source(retyped_events[key], act[0])
-            }
             changes = _merge_with_mended(
                 changes, {*corrected_entries, entry}, last_position, excused_entries
             )
@@ -481,9 +521,9 @@ def _keeps_source_document(link: OverrideLink, act: Sequence[AnyRecorded]) -> bo
     return any(r.subject == earlier.subject and same_source(r, earlier) for r in act)
 
 
-def _is_first_entry(act: Sequence[AnyRecorded], links: Iterable[OverrideLink]) -> bool:
-    """Return whether a command only enters a document, soon after the decision was entered."""
-    return any(map(has_paper, act)) and all(
-        link.dependent and not link.earlier and is_within_grace(link.event, link.dependent)
-        for link in links
-    )
+def _is_late_first_entry(link: OverrideLink) -> bool:
+    """Return whether a link only enters a fact late, and replaces no name, statement or vote."""
+    kind, event, earlier, _ = link
+    is_amendment = event.corrects or type(event.facts) in AMENDING or Unit.owns(event.stream)
+    repeats = earlier and (settles(event) or type(event.facts) is SelfScoreSubmitted)
+    return is_late(link) and not (is_amendment or repeats or kind == "OTHERS")

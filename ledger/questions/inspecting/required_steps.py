@@ -78,6 +78,14 @@ def is_required_step(reckoning: Reckoning, cluster: str, step: AnyRecorded) -> b
     return not step.corrects and _is_required_step(reckoning, cluster, step.stream, step.position)
 
 
+def is_task_of(event: AnyRecorded, step: AnyRecorded) -> bool:
+    """Return whether `event` is a council's decision that leaves a task of the kind of `step`."""
+    facts = event.facts
+    return isinstance(facts, dispute.CouncilDecisionIssued) and carries_out(
+        facts, event.stream, step
+    )
+
+
 def is_requested_by(history: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
     """Return whether the council asked for the document that `step` records.
 
@@ -88,10 +96,9 @@ def is_requested_by(history: Sequence[AnyRecorded], step: AnyRecorded) -> bool:
     """
     for event in history:
         facts = event.facts
-        if isinstance(facts, dispute.CouncilDecisionIssued):
-            if not line_movements(step.facts) and carries_out(facts, event.stream, step):
-                return True
-        elif isinstance(facts, dispute.DisagreementSentBack):
+        if is_task_of(event, step) and not line_movements(step.facts):
+            return True
+        if isinstance(facts, dispute.DisagreementSentBack):
             is_on_unit = kind_of(
                 step.stream
             ) in REFERABLE_STREAM_KINDS and facts.matter.unit in units_of(step)

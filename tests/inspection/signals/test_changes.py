@@ -461,6 +461,8 @@ def test_a_crossing_is_dropped_if_signals_as_strong_have_all_its_events():
     first = seen("X", "A", 1, strong=True)
     assert crossing not in _without_repeats([crossing, first, seen("Y", "A", 2, strong=True)], ())
     assert crossing in _without_repeats([crossing, first, seen("Y", "A", 2)], ())
+    backdated = seen("BACKDATED", "A", *crossing.positions, strong=True, stake="AWARD")
+    assert crossing in _without_repeats([crossing, backdated], ())
 
 
 @pytest.mark.parametrize(("total", "later", "strength"), [(895, 20, None), (880, 15, "STRONG")])

@@ -1,7 +1,7 @@
 """Which acts are overrides, and which of those are strong."""
 
 from contextvars import copy_context
-from datetime import date, datetime, timedelta
+from datetime import date, timedelta
 
 import pytest
 
@@ -10,7 +10,6 @@ from ledger.inspection.signals.override_signals import is_strong
 from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Cut
 from ledger.journal.reckoning import Reckoning
-from ledger.kernel.values import VIETNAM
 from ledger.projections.versions import GRACE
 from ledger.questions.awarding.outcomes import cluster_outcomes
 from ledger.questions.inspecting.overrides import overrides_in
@@ -252,19 +251,12 @@ def test_an_undone_correction_does_not_hide_that_a_units_own_sheet_is_replaced(d
     assert desk.listed() == [*before, "OTHERS"]
 
 
-def test_a_notice_given_on_paper_before_a_slip_did_not_rest_on_it(desk):
+def test_a_slip_that_was_notified_is_strong_however_soon_it_is_corrected(desk):
     for_head = {"by": STANDING, "on_behalf_of": HEAD.body, "represented": "HEAD", "source": MINUTES}
-    ledger, wrong = desk.stand.ledger, desk.adjust("380", "37", **for_head)
+    wrong = desk.adjust("380", "37", **for_head)
     desk.notify(**for_head)
-    corrected = desk.adjust("380", "379", **for_head, **instead_of(wrong))
-    assert desk.listed() == ["OTHERS"]
-    assert {s.key: s.strength for s in signals(ledger, "2024").signals}[f"CROSSED~{B}"] == "WEAK"
-    assert desk.listed_if_late(corrected, LATER) == ["OTHERS OUTCOME"]
-
-    on_its_day = {"recorded_at": datetime(2024, 12, 25, tzinfo=VIETNAM)}
-    typed = [r.model_copy(update=on_its_day) for r in ledger.journal.since(wrong - 1)]
-    [override] = overrides_in(ledger.reckoning(Cut(wrong - 1)).supposing(typed), "2024")
-    assert not override.is_clerical
+    desk.adjust("380", "379", **for_head, **instead_of(wrong))
+    assert desk.listed() == ["OTHERS OUTCOME"]
 
 
 @pytest.mark.parametrize("in_place", [False, True])
@@ -274,11 +266,18 @@ def test_a_failed_ballot_that_is_entered_anew_is_strong(desk, in_place):
     assert desk.listed() == ["ANEW FINDING"]
 
 
-def test_a_paper_dated_before_the_decision_is_weak_for_fourteen_days(desk):
+@pytest.mark.parametrize(
+    ("has_quota", "listed"), [(False, "BACKDATED"), (True, "BACKDATED OUTCOME")]
+)
+def test_a_late_paper_that_reveals_a_breach_is_strong_only_if_it_moves_a_place(
+    desk, has_quota, listed
+):
+    if has_quota:
+        quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": 1}]
+        desk.put("guidance.issue", DISTRICT, date(2024, 12, 1), season="2024", quotas=quotas, document=PAPER)  # fmt: skip
     desk.grant()
     late = desk.inspect(on=date(2024, 12, 21))
-    assert desk.listed_if_late(late, GRACE) == ["BACKDATED"]
-    assert desk.listed_if_late(late, LATER) == ["BACKDATED OUTCOME"]
+    assert desk.listed_if_late(late, GRACE) == desk.listed_if_late(late, LATER) == [listed]
 
 
 FOR_HEAD = {"by": STANDING, "on_behalf_of": HEAD.body, "source": MINUTES}
@@ -336,7 +335,7 @@ def test_a_decision_also_went_by_what_the_rivals_got(desk):
         document=PAPER,
         **desk.of(B),
     )
-    assert desk.listed_if_late(late, LATER) == ["BACKDATED OUTCOME"]
+    assert desk.listed_if_late(late, LATER) == ["BACKDATED"]  # it takes nobody's place
 
 
 def test_an_entry_cannot_be_backdated_unseen_by_correcting_it(desk):
