@@ -3,6 +3,7 @@
 # ruff: noqa: S311 — seeded draws are no secrets
 
 from collections import Counter
+from dataclasses import replace
 from datetime import date
 from decimal import Decimal
 from random import Random
@@ -10,9 +11,15 @@ from random import Random
 import pytest
 
 from bench.calls import counting
-from ledger.aggregates.scorecard import CardStage, Layer, ReviewCompleted, ReviewOpened
+from ledger.aggregates.scorecard import (
+    CardStage,
+    Layer,
+    ResultNotified,
+    ReviewCompleted,
+    ReviewOpened,
+)
 from ledger.inspection.signals.query import signals
-from ledger.kernel.refusals import Conflict, Refused, WrongStage
+from ledger.kernel.refusals import Conflict, NotAllowed, Refused, WrongStage
 from ledger.projections.versions import is_inserted
 from ledger.questions.answer import event_view
 from ledger.questions.awarding.award_register import award_register
@@ -24,7 +31,18 @@ from ledger.questions.inspecting.overrides import overrides_in
 from ledger.questions.scoring.explanation import explanation
 from ledger.questions.scoring.scorecard import scorecard
 from ledger.questions.working_year.calendar import findings_of_season
-from tests.acts.conftest import DEPUTY, HEAD, STANDING, UNITS, A, Office, lines, member, together
+from tests.acts.conftest import (
+    DEPUTY,
+    HEAD,
+    HEAD_UNIT,
+    STANDING,
+    UNITS,
+    A,
+    Office,
+    lines,
+    member,
+    together,
+)
 from tests.acts.late_clerk import C1, SENT, B, Clerk, Paper, december, said_by
 from tests.conftest import standing
 
@@ -119,31 +137,100 @@ def test_a_head_inserts_its_own_deduction_and_the_later_one_keeps_its_size(offic
     assert not overrides_in(clerk.ledger.reckoning(), "2024")
 
 
-def test_an_act_that_would_change_todays_points_is_appended_unless_it_is_called_late(office):
-    clerk = typed(office, REVIEW, SECOND)
-    cut = {"criterion": "I.1", "points": "360", "reason": "thiếu", "documents": [SMALL.cited]}
+def cut_of(office, day, seen, points, by=HEAD, **more):
+    cited = Paper("review", december(day)).cited
+    given = {"criterion": "I.1", "seen": seen, "points": points, "reason": f"thiếu {points}"}
+    given |= {"documents": [cited], **office.of(A), **more}
+    return office.put("scorecard.adjust", by, december(day), **given)
 
-    def adjust(seen, **more):
-        return office.put(
-            "scorecard.adjust", HEAD, SMALL.day, seen=seen, **office.of(A) | cut | more
-        )
 
-    [further] = adjust("367").events  # law 4
-    assert clerk.points()[A, "I.1"] == 360
-    office.put("event.declare-error", HEAD, position=further.position, reason="nhầm")
-    with pytest.raises(Conflict):
-        adjust("370", late=False)
+@pytest.mark.parametrize("late", [None, True])
+def test_a_cut_goes_by_the_points_of_its_day_and_later_steps_keep_theirs(office, late):
+    clerk = typed(office, REVIEW, SECOND, by=HEAD)
     with pytest.raises(Conflict, match="theo phiếu của ngày 03/12/2024"):
-        adjust("367", late=True)
-    adjust("370", late=True)
+        cut_of(office, 3, "367", "360", late=late)
+    cut_of(office, 3, "370", "360", late=late)
     assert [clerk.points(day)[A, "I.1"] for day in (SMALL.day, None)] == [360, 367]
+
+
+def test_a_request_that_says_nothing_later_exists_is_refused_if_something_does(office):
+    clerk = typed(office, REVIEW, LARGE, by=HEAD)
+    before = shape(clerk)
+    with pytest.raises(Refused, match="đã có việc của ngày muộn hơn"):
+        cut_of(office, 3, "370", "360", late=False)
+    assert shape(clerk) == before
+    assert len(cut_of(office, 9, "370", "360", late=False).events) == 1
+
+
+def notify(office, day):
+    given = {"units": [A], "addressees": [{"kind": "UNIT", "code": A}], **C1}
+    cited = Paper("notice", december(day)).cited
+    return office.put("cluster.notify-results", HEAD, december(day), document=cited, **given)
+
+
+def notified_total(clerk):
+    [notice] = (r for r in clerk.card(A).past if type(r.facts) is ResultNotified)
+    return notice.facts.total
+
+
+def test_a_notice_typed_after_a_later_cut_states_the_total_of_its_day(office):
+    clerk = typed(office, REVIEW, by=HEAD)
+    cut_of(office, 19, "370", "360")
+    notify(office, 13)
+    assert notified_total(clerk) == Decimal("937.5")
+    assert ("MOVED_AFTER_NOTICE", A) in reported(clerk.ledger)
+
+
+@pytest.mark.parametrize(("typed_day", "true_day", "total"), [(12, 19, "937.5"), (19, 12, "927.5")])
+def test_a_cut_whose_day_is_corrected_changes_sides_with_the_notice(
+    office, typed_day, true_day, total
+):
+    clerk = typed(office, REVIEW)
+    notify(office, 13)
+    for_head = {"on_behalf_of": HEAD_UNIT, "represented": "HEAD", "source": SMALL.cited}
+    wrong = cut_of(office, typed_day, "370", "360", STANDING, **for_head).events[0]
+    corrects = {"position": wrong.position, "reason": "gõ nhầm ngày"}
+    receipt = cut_of(office, true_day, "370", "360", STANDING, corrects=corrects, **for_head)
+    assert notified_total(clerk) == Decimal(total)
+    days = [r.on for r in clerk.card(A).past]
+    assert days == sorted(days) == [r.on for r in sorted(clerk.card(A).past, key=lambda r: r.order)]
+    [right] = (r for r in receipt.events if r.corrects and r.corrects.changes)
+    assert (right.on, right.corrects.replaced) == (december(true_day), (wrong.position,))
+    undo(office, receipt)
+    assert december(typed_day) in {r.on for r in clerk.card(A).past}
+    office.stand.check()
+
+
+def test_a_deduction_moved_behind_another_starts_from_what_that_one_leaves(office):
+    clerk = typed(office, REVIEW)
+    at = clerk.type(SMALL).position
+    clerk.type(LARGE)
+    clerk.type(replace(SMALL, day=december(11)), corrects={"position": at, "reason": "nhầm ngày"})
+    assert [clerk.points(december(day))[A, "P.1"] for day in (3, 9, 11)] == [0, -5, -7]
+    office.stand.check()
+
+
+def test_a_head_cannot_redate_a_cut_to_before_the_notice(office):
+    typed(office, REVIEW, by=HEAD)
+    notify(office, 13)
+    corrects = {"position": cut_of(office, 19, "370", "360").position, "reason": "gõ nhầm ngày"}
+    with pytest.raises(NotAllowed, match="Chỉ Thường trực"):
+        cut_of(office, 12, "370", "360", corrects=corrects)
+
+
+def test_a_later_deduction_that_states_its_points_keeps_them(office):
+    clerk = typed(office, REVIEW)
+    clerk.type(LARGE, amount=None, points="-5", seen="0")
+    clerk.type(SMALL)
+    assert [clerk.points(day)[A, "P.1"] for day in (SMALL.day, None)] == [-2, -5]
+    assert clerk.card(A).past[-1].facts.intended_deduction == 3
 
 
 def test_the_history_of_outcomes_tells_a_late_paper_as_its_authors_step(office):
     clerk = typed(office, REVIEW, LARGE)
     own = clerk.type(SMALL).events[0]
     year = replayed_year(clerk.ledger.reckoning(), "2024", "C1", clerk.ledger.today(), True)  # noqa: FBT003
-    step = year.histories[A].steps[-1]
+    [step] = (step for step in year.histories[A].steps if step.events[0].on == SMALL.day)
     assert [r.position for r in step.events] == [own.position]
     assert (step.corrector, step.author) == (None, own.author)
 
@@ -208,20 +295,16 @@ def test_no_head_changes_a_locked_card(office, by):
     assert shape(clerk) == before  # law 5
 
 
-def test_a_deputy_appends_behind_the_heads_deduction_only_on_request(office):
+def test_a_deputy_goes_behind_the_heads_step_only_on_another_criterion(office):
     clerk = typed(office, REVIEW, LARGE, by=HEAD)
-    with pytest.raises(Refused, match=r"03/12/2024 sẽ sai.*Chỉ Thường trực"):
+    with pytest.raises(NotAllowed, match="Chỉ Thường trực"):
         clerk.type(SMALL, DEPUTY)
-    assert len(clerk.type(SMALL, DEPUTY, late=False).events) == 1
-
-
-def test_a_head_is_refused_where_it_would_have_to_copy_the_councils_decision(office):
-    decision = Paper("decision", december(3), {(A, "I.3"): "-4"})
-    clerk = Clerk(office, [*PAPERS, decision])
-    for one in (REVIEW, LARGE, decision):
-        clerk.type(one, HEAD, **{"late": False} if one is decision else {})
-    with pytest.raises(Refused, match=r"sẽ sai.*Chỉ Thường trực"):
-        clerk.type(SMALL, HEAD)
+    [appended] = cut_of(office, 3, "370", "360", DEPUTY).events
+    assert not appended.inserted_at
+    clerk.type(replace(SECOND, moves={(A, "I.2"): "-1"}))
+    days = [r.on for r in clerk.card(A).past]
+    assert days == sorted(days)
+    office.stand.check()
 
 
 def test_a_review_behind_the_minutes_shows_as_late_and_accuses_nobody(office):
@@ -282,7 +365,7 @@ def test_a_paper_that_makes_a_later_one_impossible_is_refused_with_both(office):
     clerk = typed(office, REVIEW, LARGE)
     early = Paper("preparatory", december(4))
     with pytest.raises(Refused, match=r"ngày 04/12/2024 thì việc .* ngày 09/12/2024"):
-        clerk.type(early, late=True)
+        clerk.type(early)
 
 
 def test_a_paper_before_the_self_score_is_refused(office):
@@ -325,7 +408,7 @@ def calls_with_later_events(postgres, template, many):
         for n in range(many):
             adjust(20, "I.1", 380 - n, 379 - n)
         for n in range(3):
-            counted(adjust, 5 + n, "I.2", 120 - n, 119 - n, late=True)
+            counted(adjust, 5 + n, "I.2", 120 - n, 119 - n)
         assert office.total(A, "review") == Decimal("944.50") - many
         counted(scorecard, stand.ledger, "2024", A, as_of=stand.journal.head()[0])
         counted(explanation, stand.ledger, "2024", A)

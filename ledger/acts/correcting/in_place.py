@@ -33,6 +33,10 @@ from ledger.acts.correcting.history_rewrite import (
     first_entry,
     is_single_adjustment,
 )
+from ledger.acts.correcting.insertion import agreed_total_warnings
+from ledger.acts.correcting.late_papers import insertion_error
+from ledger.acts.correcting.past_of_day import PastOfDay
+from ledger.acts.correcting.redating import Redating, passed_steps
 from ledger.acts.correcting.replaying import (
     PastJournal,
     agreed_units_for_replay,
@@ -75,15 +79,11 @@ from ledger.kernel.refusals import (
     Refused,
     Unknown,
 )
-from ledger.kernel.values import LAST_POSITION, viet, viet_day
+from ledger.kernel.values import LAST_POSITION
 from ledger.ledger import Ledger
 from ledger.projections.inversions import inversions
 from ledger.projections.versions import carried_from
 from ledger.questions.inspecting.corrections import copies_from, original_entry_key
-from ledger.questions.organising.directory import names_now
-
-_SEND_AGAIN = "sau đó hãy gửi lại tệp biên bản và sửa sai theo tệp ấy"
-_KEEP_AGREED = "hãy ghi với «Giữ điểm đã thống nhất»"
 
 
 def entry_at(ledger: Ledger, position: int, *, whole: bool = False) -> list[AnyRecorded]:
@@ -176,37 +176,6 @@ def adjustments_with_new_start(ledger: Ledger, events: Steps) -> Steps:
     ]
 
 
-def agreed_total_warnings(ledger: Ledger, events: Steps) -> list[str]:
-    """Return a warning for each later agreement whose total a correction changes.
-
-    An agreement is a meeting's approval of a unit's scores. A criterion that the meeting left
-    unchanged has no event of its own, so correcting its earlier points changes the agreed total.
-    """
-    copies = (
-        (ledger.journal.at(position).facts, event)
-        for event in events
-        if (position := carried_from(event))
-    )
-    corrected_papers = {
-        event.source.printed
-        for event in events
-        if event.source and event.corrects and not carried_from(event)
-    }
-    warnings = []
-    for old, new in copies:
-        if not isinstance(old, ScoresAgreed) or old.total == new.facts.total:
-            continue
-        if new.source and new.source.printed in corrected_papers:
-            continue  # The agreement's own document is being corrected.
-        unit_name = names_now(ledger)[Scorecard.part(new.stream, "unit")]
-        warnings.append(
-            f"tổng điểm của {unit_name} đã thống nhất ngày {viet_day(new.on)} "
-            f"đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
-            f"ghi điểm cũ, {_KEEP_AGREED if new.makes_room else _SEND_AGAIN}"
-        )
-    return warnings
-
-
 def correction_warnings(ledger: Ledger, events: Steps) -> list[str]:
     """Return the warnings to confirm before a correction, given the events of its dry run.
 
@@ -267,15 +236,30 @@ def correct(
         )
         return decide(past_desk)
 
+    mandate = replace(corrector, regulation=scope.regulation, rules=scope.rules)
+    desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
+    if past_mandate.dated and (steps_passed := passed_steps(ledger, wrong, past_mandate.on)):
+        rewound = PastOfDay(ledger, past_mandate.on, wrong)
+        with faults.at():
+            corrected_receipt = decide_in(rewound.ledger)
+        faults.refuse()
+        redating = Redating(desk, rewound, corrected_receipt, keep_agreed=False)
+        if obstacle := insertion_error(desk, redating.late_events, steps_passed):
+            raise obstacle
+        redating.replay()
+        return redating.record(corrects.reason)
     with faults.at():
         event_to_follow, corrected_receipt, writes = _decide_in_place(
-            ledger, wrong, later, decide_in, present
+            ledger,
+            wrong,
+            later,
+            decide_in,
+            present,
+            past_mandate.on if past_mandate.dated else None,
         )
     faults.refuse()
 
     # Put its events there, and replay the later ones, entry by entry.
-    mandate = replace(corrector, regulation=scope.regulation, rules=scope.rules)
-    desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
     rewriting = HistoryRewrite(
         desk, present, past, keep_size=corrects.keep_size, keep_stated=corrects.keep_stated
     )
@@ -373,8 +357,9 @@ def _decide_in_place(
     later: Steps,
     decide: Callable[[Ledger], Receipt],
     present: PastJournal,
+    day: date | None,
 ) -> tuple[AnyRecorded | None, Receipt, Any]:
-    """Run the corrected command at the wrong entry's position, recording nothing.
+    """Run the corrected command at the wrong entry's position and on `day`, recording nothing.
 
     Returns the later event that it has to follow (or None), its receipt, and its other writes.
     If the correction moves the entry to another scorecard, whose events were entered later, the
@@ -384,6 +369,7 @@ def _decide_in_place(
     past = PastJournal(ledger, without={event.position for event in wrong})
     past.base_histories = present.base_histories
     past.go_to(first)
+    past.day = day
     _backdate_role(past, first_entry(ledger, first))
     try:
         return None, decide(past.ledger), past.writes

@@ -27,7 +27,6 @@ from ledger.acts.correcting.history_rewrite import (
     describe_step,
     original_entry_events,
 )
-from ledger.acts.correcting.in_place import agreed_total_warnings
 from ledger.acts.correcting.past_of_day import PastOfDay, StreamAtDay, stream_at_day
 from ledger.acts.correcting.replaying import (
     PastJournal,
@@ -61,12 +60,16 @@ from ledger.kernel.refusals import LedgerError, Refused
 from ledger.kernel.terms import Conflicted
 from ledger.kernel.values import viet, viet_day
 from ledger.ledger import Ledger
-from ledger.projections.inversions import stated_day
+from ledger.projections.inversions import inversions, stated_day
 from ledger.projections.projection import kind_of
-from ledger.projections.versions import keeps_agreed
+from ledger.projections.versions import carried_from, keeps_agreed
 from ledger.questions.answer import event_view
 from ledger.questions.inspecting.corrections import original_entry_key
+from ledger.questions.organising.directory import names_now
 from ledger.rulebook.unitemised import enclosing_groups, group_label, inner_first
+
+_SEND_AGAIN = "sau đó hãy gửi lại tệp biên bản và sửa sai theo tệp ấy"
+_KEEP_AGREED = "hãy ghi với «Giữ điểm đã thống nhất»"
 
 
 class Insertion(HistoryRewrite):
@@ -80,8 +83,8 @@ class Insertion(HistoryRewrite):
         self, desk: Desk, rewound: PastOfDay, receipt: Receipt, *, keep_agreed: bool | None
     ) -> None:
         """Take the `receipt` of the document's dry run on the journal `rewound`."""
-        ledger, scope, mandate = desk.ledger, desk.scope, desk.mandate
-        present, past = PastOfDay(ledger, mandate.on), PastOfDay(ledger, mandate.on)
+        ledger, scope, mandate, day = desk.ledger, desk.scope, desk.mandate, rewound.first_day
+        present, past = PastOfDay(ledger, day), PastOfDay(ledger, day)
         # Share what was read, so that `record` also checks the versions seen by the dry run.
         present.base_histories = past.base_histories = rewound.base_histories
         present.cards = past.cards = rewound.cards
@@ -92,20 +95,16 @@ class Insertion(HistoryRewrite):
             regulation=scope.regulation, rules=scope.rules,
         )  # fmt: skip
         super().__init__(replace(desk, mandate=today), present, past, keep_size=None)
-        self._day, self._rewound, self._keep_agreed = mandate.on, rewound, keep_agreed
+        self._day, self._rewound, self._keep_agreed = day, rewound, keep_agreed
+        self.writes = rewound.writes
         self.notices += receipt.notices
         own_events = [event for event in receipt.events if event.facts.nature != "DERIVED"]
         self.late_events = [*self._with_positions(own_events)]
-        self.displaced = {
-            stream: split
-            for stream in dict.fromkeys(map(_stream_changed_by, own_events))
-            if (split := self._split(stream)).later and self._is_order_relevant(stream, split)
-        }
+        self._streams = dict.fromkeys(map(_stream_changed_by, (*own_events, *rewound.wrong)))
+        splits = {stream: self._split(stream) for stream in self._streams}
+        self.displaced = {s: split for s, split in splits.items() if self._is_rewritten(s, split)}
         self._compared_cards = self._cards_compared()
-        self.late_events = [
-            event.model_copy(update={"inserted_at": self._sort_position(event)})
-            for event in self.late_events
-        ]
+        self.late_events = [*map(self._before_later_events, self.late_events)]
 
     @property
     def involves_rivals(self) -> bool:
@@ -114,35 +113,42 @@ class Insertion(HistoryRewrite):
 
     def _split(self, stream: str) -> StreamAtDay:
         self._rewound.histories([stream])
-        return stream_at_day(standing(self._rewound.base_histories[stream]), self._day)
+        valid = standing(self._rewound.base_histories[stream])
+        return stream_at_day(valid, self._day, self._rewound.wrong)
 
     def _own_events(self, stream: str) -> list[AnyRecorded]:
         return [event for event in self.late_events if event.stream == stream]
 
-    def _is_order_relevant(self, stream: str, split: StreamAtDay) -> bool:
-        """Return whether a stream's later events must be stored after the document."""
-        own_events, kind = self._own_events(stream), STREAMS.get(kind_of(stream))
+    def _is_rewritten(self, stream: str, split: StreamAtDay) -> bool:
+        """Return whether a stream loses a wrong event, or its later ones must follow the new."""
+        own_events, kind = self._own_events(stream), STREAMS[kind_of(stream)]
+        has_wrong_event = any(event.stream == stream for event in self._rewound.wrong)
+        if has_wrong_event or not split.later:
+            return has_wrong_event
         if kind is Scorecard:  # An exemption has no event here, and counts from a self-score on.
             return bool(own_events) or any(type(r.facts) is SelfScoreSubmitted for r in split.later)
         hidden_positions = {event.position for event in self._rewound.hidden_events()}
-        if kind is None or hidden_positions.isdisjoint(event.position for event in split.later):
+        if hidden_positions.isdisjoint(event.position for event in split.later):
             return False
         by_day = (*split.untouched, *split.moved_ahead, *own_events, *split.later)
         if_appended = (*standing(self._rewound.base_histories[stream]), *own_events)
         one, other = (kind.folded(stream, order).but(version=0) for order in (by_day, if_appended))
-        return one != other
+        return one != other or any(found.older in own_events for found in inversions(if_appended))
 
     def _cards_compared(self) -> set[str]:
         """Return the scorecards whose formulas may give other points because of the document."""
         desk, streams = replace(self._desk, ledger=self._rewound.ledger), set[str]()
-        for stream in filter(Scorecard.owns, {*map(_stream_changed_by, self.late_events)}):
+        for stream in filter(Scorecard.owns, self._streams):
             untouched, moved_ahead, later = self._split(stream)
             own_events = self._own_events(stream)
             before, after, last = (
                 Scorecard.folded(stream, (*untouched, *moved_ahead, *more))
                 for more in ((), own_events, (*own_events, *later))
             )
-            is_recomputed = any(r.facts.nature == "DERIVED" or _has_formula(r) for r in later)
+            replayed_events = (*moved_ahead, *later)
+            is_recomputed = any(
+                r.facts.nature == "DERIVED" or _has_formula(r) for r in replayed_events
+            )
             if last.has_relative_criteria and (
                 is_recomputed or before.achievements() != after.achievements()
             ):
@@ -150,20 +156,24 @@ class Insertion(HistoryRewrite):
                 streams.update(load_others_results(desk, last.code(1), last.unit, last.criteria)[1])
         return {*filter(Scorecard.owns, streams)}
 
-    def _sort_position(self, event: AnyRecorded) -> int | None:
-        """Return where a document's event sorts: just before what it displaces, if anything."""
+    def _before_later_events(self, event: AnyRecorded) -> AnyRecorded:
+        """Return an event so that it sorts just before those that it displaces, if any."""
         stream = _stream_changed_by(event)
         rivals = [self._rewound.cards[card] for card in self._compared_cards]
         splits = [self.displaced[stream]] if stream in self.displaced else []
         splits += rivals if stream in self._compared_cards else []
         if not (places := [split.later[0].stands_at for split in splits if split.later]):
-            return None
+            return event
         # Events that were inserted before share a position, and sort there as they are stored.
         earlier = [r.stands_at for split in splits for r in split.untouched[-1:]]
         own_earlier = (
             r.stands_at for s in {stream, event.stream} for r in self._split(s).untouched
         )
-        return max(min(places) - (min(places) not in earlier), 1, *own_earlier)
+        place = max(min(places) - (min(places) not in earlier), 1, *own_earlier)
+        if event.stands_at <= place:
+            return event
+        corrects = event.corrects and event.corrects.model_copy(update={"stands_at": place})
+        return event.model_copy(update={"inserted_at": place, "corrects": corrects})
 
     @resuming_folds()
     def replay(self) -> None:
@@ -177,45 +187,45 @@ class Insertion(HistoryRewrite):
         for stream, split in (cards | self.displaced).items():
             if split.moved_ahead or stream in self.displaced:
                 self._past.rewritten[stream] = tuple(split.untouched)
-                self.affected_keys |= keys_affected_by(self._desk.ledger, split.later[0])
-        ahead = [event for split in splits for event in split.moved_ahead]
-        for event in ahead:
-            self._move_ahead(event)
+                self.affected_keys |= keys_affected_by(
+                    self._desk.ledger, [*split.moved_ahead, *split.later][0]
+                )
+        self._replay_in_turn([split.moved_ahead for split in splits])
+        self.new_events = [*map(self._before_later_events, self.new_events)]
+        for stream in {event.stream for event in self.new_events}:  # They sort elsewhere now.
+            copies = (event for event in self.new_events if event.stream == stream)
+            self._past.rewritten[stream] = (*self._split(stream).untouched, *copies)
+        ahead = {event.position for event in self.new_events}
         for event in self.late_events:
-            if Scorecard.owns(event.stream) or event.stream in self.displaced:
-                self._add(event)
-                self._last_replayed = event
-            else:
-                self._past.append(event)
-        self._past.cursor = (self.late_events[-1].inserted_at or 0, 0)
+            self._add_own(event)
+        self._past.cursor = (self.late_events[-1].stands_at, 0)
         self.recompute()
-        later = _by_day([split.later for split in splits])
-        for _, command in groupby(later, original_entry_key(later)):
-            for event in command:
-                self.process_event(event, is_wrong=False)
-                self._passed_positions.add(event.position)
-            self.recompute()
+        self._replay_in_turn([split.later for split in splits])
         self._require_others_possible()
         self._copy_referring_events()
-        self._sort_for_storage({event.position for event in ahead})
+        self._sort_for_storage(ahead)
 
     def recompute(self) -> None:
         """Recompute the criteria that compare units, if the document can affect them."""
         if self._compared_cards:
             super().recompute()
 
-    def _move_ahead(self, event: AnyRecorded) -> None:
-        """Record anew, before the document, an earlier event that was stored behind later ones."""
-        self._past.go_to(event)
-        facts = self._replay(event)
-        self._drop(event)
-        self._passed_positions.add(event.position)
-        if facts:
-            place = self._sort_position(event)
-            corrects = self._correction_metadata(event, event)
-            corrects = corrects.model_copy(update={"stands_at": place})
-            changes = {"facts": facts, "corrects": corrects, "inserted_at": place}
-            self._add(event.model_copy(update=changes))
+    def _replay_in_turn(self, streams: Sequence[Steps]) -> None:
+        """Replay some events of several streams in the order of their days."""
+        steps = _by_day(streams)
+        for _, command in groupby(steps, original_entry_key(steps)):
+            for event in command:
+                self.process_event(event, is_wrong=event in self._rewound.wrong)
+                self._passed_positions.add(event.position)
+            self.recompute()
+
+    def _add_own(self, event: AnyRecorded) -> None:
+        """Add one of the document's events."""
+        if Scorecard.owns(event.stream) or event.stream in self.displaced:
+            self._add(event)
+            self._last_replayed = event
+        else:
+            self._past.append(event)
 
     def _require_others_possible(self) -> None:
         """Refuse if the document rules out a later event of its own kind that stays as stored."""
@@ -250,15 +260,18 @@ class Insertion(HistoryRewrite):
             and event.position not in ahead
         }
         preceding = [event for event in copies if event.position not in following]
-        self.new_events = [*preceding, *self.late_events, *following.values()]
-        self.notices += agreed_total_warnings(self._desk.ledger, copies)
+        added = {event.position: event for event in self.new_events}
+        own_events = [added.get(event.position, event) for event in self.late_events]
+        self.new_events = [*preceding, *own_events, *following.values()]
 
-    def record(self) -> Receipt:
+    def record(self, reason: str | None = None) -> Receipt:
         """Record the error declarations, the document and the replayed copies atomically."""
         papers = (paper for event in self.late_events for paper in event_view(event).documents)
-        acts = self.build_acts(next((f"Ghi muộn {paper.printed}" for paper in papers), "Ghi muộn"))
+        reasons = (f"Ghi muộn {paper.printed}" for paper in papers)
+        acts = self.build_acts(reason or next(reasons, "Ghi muộn"))
         versions = self._past.versions_read(self.affected_keys)
-        receipt = self._desk.record(acts, relies_on=versions, beside=self._rewound.writes)
+        receipt = self._desk.record(acts, relies_on=versions, beside=self.writes)
+        self.notices += agreed_total_warnings(self._desk.ledger, self.new_events)
         if self.displaced:
             self.notices.insert(
                 0,
@@ -476,6 +489,37 @@ def _by_day(streams: Sequence[Steps]) -> list[AnyRecorded]:
             key = max(key, (stated_day(event) or key[0], *event.order))
             keyed_events.append((key, event))
     return [event for _, event in sorted(keyed_events, key=itemgetter(0))]
+
+
+def agreed_total_warnings(ledger: Ledger, events: Steps) -> list[str]:
+    """Return a warning for each later agreement whose total a correction changes.
+
+    An agreement is a meeting's approval of a unit's scores. A criterion that the meeting left
+    unchanged has no event of its own, so correcting its earlier points changes the agreed total.
+    """
+    copies = (
+        (ledger.journal.at(position).facts, event)
+        for event in events
+        if (position := carried_from(event))
+    )
+    corrected_papers = {
+        event.source.printed
+        for event in events
+        if event.source and event.corrects and not carried_from(event)
+    }
+    warnings = []
+    for old, new in copies:
+        if not isinstance(old, ScoresAgreed) or old.total == new.facts.total:
+            continue
+        if new.source and new.source.printed in corrected_papers:
+            continue  # The agreement's own document is being corrected.
+        unit_name = names_now(ledger)[Scorecard.part(new.stream, "unit")]
+        warnings.append(
+            f"tổng điểm của {unit_name} đã thống nhất ngày {viet_day(new.on)} "
+            f"đổi từ {viet(old.total)} thành {viet(new.facts.total)}; nếu biên bản "
+            f"ghi điểm cũ, {_KEEP_AGREED if new.makes_room else _SEND_AGAIN}"
+        )
+    return warnings
 
 
 def effect_on_agreement(ledger: Ledger, events: Steps) -> Literal["KEPT", "MOVED"] | None:

@@ -34,13 +34,20 @@ class StreamAtDay(NamedTuple):
     later: Steps
 
 
-def stream_at_day(valid: Steps, day: date) -> StreamAtDay:
-    """Split a stream's valid events into those that belong before and after a date."""
-    split = next((n for n, event in enumerate(valid) if is_later(event, day)), len(valid))
+def stream_at_day(valid: Steps, day: date, wrong: Steps = ()) -> StreamAtDay:
+    """Split a stream's valid events into those that belong before and after a date.
+
+    If the document replaces `wrong` events, nothing is `untouched` from those on.
+    """
+    since, wrong_positions = min([day, *(r.on for r in wrong)]), {r.position for r in wrong}
+    touched = (
+        n for n, r in enumerate(valid) if is_later(r, since) or r.position in wrong_positions
+    )
+    split = next(touched, len(valid))
     ahead, later = list[AnyRecorded](), list[AnyRecorded]()
     for event in valid[split:]:
         references = {*positions_named(event.facts)}
-        is_on_or_before = (stated_day(event) or date.max) <= day
+        is_on_or_before = (stated_day(event) or (date.max if later else day)) <= day
         dependencies = (
             depends_on_points_of(event.facts, other.facts) or other.position in references
             for other in later
@@ -59,11 +66,17 @@ class PastOfDay(PastJournal):
     their days, by adding to `passed_positions`.
     """
 
-    def __init__(self, ledger: Ledger, day: date, *, opens: bool = False) -> None:
-        """Rewind to `day`. With `opens`, treat a review that was opened later as already open."""
-        super().__init__(ledger)
+    def __init__(
+        self, ledger: Ledger, day: date, wrong: Steps = (), *, opens: bool = False
+    ) -> None:
+        """Rewind to `day`, without the `wrong` events that the document replaces.
+
+        With `opens`, treat a review that was opened later as already open.
+        """
+        super().__init__(ledger, without={event.position for event in wrong})
+        self.wrong = wrong
         self.cursor, self.day = (LAST_POSITION, 0), day
-        self._first_day, self._open_reviews = day, opens
+        self.first_day, self._open_reviews = day, opens
         self.cards: dict[str, StreamAtDay] = {}
         """By stream, the scorecards read so far."""
         self.openings: dict[str, AnyRecorded] = {}
@@ -75,7 +88,7 @@ class PastOfDay(PastJournal):
         """Return the later events of the streams read so far: on scorecards last."""
         valid = (event for history in self.base_histories.values() for event in standing(history))
         return [
-            *(event for event in valid if waits_for_its_day(event, self._first_day)),
+            *(event for event in valid if waits_for_its_day(event, self.first_day)),
             *(event for card in self.cards.values() for event in card.later),
         ]
 
@@ -84,14 +97,14 @@ class PastOfDay(PastJournal):
         if not Scorecard.owns(stream):
             return super()._events_before(stream, history)
         if stream not in self.cards:
-            self.cards[stream] = stream_at_day(standing(history), self._first_day)
+            self.cards[stream] = stream_at_day(standing(history), self.first_day, self.wrong)
         untouched, moved_ahead, later = self.cards[stream]
         if self.passed_positions is not None:
             passed_events = (
                 r for r in (*moved_ahead, *later) if r.position in self.passed_positions
             )
             return (*untouched, *passed_events)
-        earlier = (*untouched, *moved_ahead)
+        earlier = (*untouched, *(r for r in moved_ahead if r.position not in self._without))
         return (*earlier, *self._implied_opening(stream, earlier, later))
 
     def _implied_opening(self, stream: str, earlier: Steps, later: Steps) -> Steps:
@@ -102,5 +115,5 @@ class PastOfDay(PastJournal):
         card = Scorecard.folded(stream, earlier)
         if card.stage is not CardStage.SUBMITTED:
             return ()
-        changes = {"on": self._first_day, "facts": card.open_review(implied=True)}
+        changes = {"on": self.first_day, "facts": card.open_review(implied=True)}
         return [self.openings.setdefault(stream, opening.model_copy(update=changes))]
