@@ -30,6 +30,7 @@ from ledger.aggregates.award import (
 from ledger.aggregates.award.award import needs_review
 from ledger.aggregates.award.events import is_merely_downgraded
 from ledger.aggregates.award.wording import Wording
+from ledger.aggregates.grade import GradeByRules
 from ledger.aggregates.scorecard import Scorecard
 from ledger.aggregates.season import Season
 from ledger.kernel.events import (
@@ -272,7 +273,7 @@ class AwardJudge:
             return (
                 step if judged_facts is facts else step.model_copy(update={"facts": judged_facts})
             )
-        late = _late_entries(step, first, verdict, sources)
+        late = find_late_entries(step, first, first.facts.verdict, verdict, sources)
         fields = vars(step) | {"facts": judged_facts, "first_facts": first.facts, "late": late}
         return RejudgedStep.model_construct(**fields)
 
@@ -447,11 +448,17 @@ def _with_verdict(
     return facts.model_copy(update=changes | earlier_step)
 
 
-def _late_entries(
-    step: AnyRecorded, first: AnyRecorded, verdict: Verdict, sources: Histories
+def find_late_entries(
+    step: AnyRecorded,
+    first: AnyRecorded,
+    old_verdict: Verdict | GradeByRules,
+    verdict: Verdict | GradeByRules,
+    sources: Histories,
 ) -> tuple[int, ...]:
-    """Return the positions of the entries that changed a step's verdict after it was recorded."""
-    old_verdict = first.facts.verdict
+    """Return the positions of the entries that changed a verdict since its step's `first` version.
+
+    If the verdicts do not show which entries mattered, all the late ones are returned.
+    """
     changed_grounds = {*old_verdict.positions} ^ {*verdict.positions}
     decisive, others = [], []
     for stream, history in sources.items():

@@ -35,7 +35,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.aggregates.season import Season
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.kernel.events import AnyRecorded, Histories
-from ledger.projections.award_verdicts import AwardJudge, EventTest, events_counting
+from ledger.projections.award_verdicts import STEPS, AwardJudge, EventTest, events_counting
 from ledger.projections.card_score import NO_SCORE, Score, score_from_row
 from ledger.projections.eligibility import (
     SEASON_ITSELF,
@@ -642,6 +642,32 @@ def award_by_date(reckoning: Reckoning, season: str, unit: str) -> Award:
     stream = Award.stream_id(season, unit)
     has_events = reckoning.histories([stream])[stream]
     return Award.folded(stream, award_history(reckoning, season, unit) if has_events else ())
+
+
+def awards_by_date(reckoning: Reckoning, season: str) -> dict[str, Award]:
+    """Return `award_by_date` for each unit that has award events in a season."""
+    units = [Award.part(stream, "unit") for stream in reckoning.below(Award.stream_prefix(season))]
+    streams = (stream for unit in units for stream in unit_eligibility_streams(season, unit))
+    reckoning.histories([*dict.fromkeys(streams)])  # one query for all of them
+    return {unit: award_by_date(reckoning, season, unit) for unit in units}
+
+
+def step_by_date(reckoning: Reckoning, event: AnyRecorded) -> AnyRecorded:
+    """Return a valid nomination, proposal or decision with its verdict by date, else the event."""
+    if type(event.facts) not in STEPS:
+        return event
+    history = award_history(reckoning, *event.stream.split("/")[1:])
+    return next((step for step in history if step.position == event.position), event)
+
+
+def with_steps_by_date(
+    reckoning: Reckoning, histories: Histories
+) -> dict[str, tuple[AnyRecorded, ...]]:
+    """Return stored histories with only the awards' verdicts replaced, for replays."""
+    return {
+        stream: tuple(step_by_date(reckoning, r) for r in past) if Award.owns(stream) else (*past,)
+        for stream, past in histories.items()
+    }
 
 
 @reckoned

@@ -128,12 +128,15 @@ def test_a_proposal_shows_what_it_lacks_until_it_is_there(office):
         "award.record-ballot", STANDING, results=[{"unit": A, "in_favour": 11}], document=PAPER,
         **ballot,
     )  # fmt: skip
-    office.put("award.receive-file", STANDING, date(2024, 12, 11), items=["BCTT", "TT"], **of)
+    late = office.put(
+        "award.receive-file", STANDING, date(2024, 12, 11), items=["BCTT", "TT"], **of
+    )
     assert [c.code for c in row(office, A).contradictions] == ["BALLOT_UNMET", "FILE_LATE"]
     office.put(
         "award.record-ballot", STANDING, results=[{"unit": A, "in_favour": 12}], document=PAPER,
         **ballot,
     )  # fmt: skip
+    office.put("event.declare-error", STANDING, position=late.position, reason="nhầm ngày")
     office.put("award.receive-file", STANDING, date(2024, 12, 10), items=["BCTT", "TT"], **of)
     found = row(office, A)
     assert (found.contradictions, found.ballot_met, found.file) == ((), True, "COMPLETE")

@@ -4,35 +4,26 @@ from decimal import Decimal
 
 import pytest
 
+from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel.refusals import NotAllowed, Refused
 from ledger.kernel.values import viet_day
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.inspecting.history import history
-from ledger.questions.reporting.feeds import feed
 from ledger.questions.scoring.card_page import card_page
 from ledger.questions.working_year.calendar import findings_of_season
 from ledger.questions.working_year.dossier import cluster_dossier
 from ledger.questions.working_year.findings.year import findings_to_seal
-from ledger.questions.working_year.turns import turns
-from tests.acts.conftest import COUNCIL, HEAD, INSPECTORATE, STANDING, A
+from tests.acts.conftest import COUNCIL, HEAD, INSPECTORATE, PAPER, STANDING, A
+from tests.acts.review_flags import AWARD, YEAR_END, open_flags
 from tests.acts.typed_year import TypedYear
 
-AWARD = {"season": "2024", "unit": A, "level": "CITY_FLAG"}
 
-
-def open_flags(ledger):
-    """Return how many flags are open; register, findings, feed, card and list of work agree."""
-    award = award_register(ledger, "2024").awards[0]
-    findings = findings_of_season(ledger, "2024").findings
-    uncured = [f for f in findings if f.finding == "MOVED_AFTER_AWARD" and not f.cured_on]
-    assert len(uncured) == len(award.flagged)
-    assert {bool(uncured)} == {
-        award.review_flagged,
-        any(row["review_flagged"] for row in feed(ledger, "awards").rows),
-        any(one.flagged for one in card_page(ledger, "2024", A).awards),
-        any(turn.is_award_review for turn in turns(ledger, "2024", COUNCIL)),
-    }
-    return len(uncured)
+def move(year, points):
+    """Let the council set a criterion after the grant. It had 112 points then."""
+    seen = year.ledger.state(Scorecard, "2024", A).figures(Layer.COUNCIL)["I.2"]
+    lines = [{"criterion": "I.2", "seen": str(seen), "points": points}]
+    decided = {"document": PAPER, "reason": "Xét lại", "lines": lines}
+    return year.put("move", "scorecard.determine", COUNCIL, day=26, unit=A, **decided)
 
 
 def test_a_corrected_slip_that_leaves_the_verdict_flags_nothing_and_is_told_as_a_slip(office):
@@ -43,7 +34,8 @@ def test_a_corrected_slip_that_leaves_the_verdict_flags_nothing_and_is_told_as_a
     office.put("event.declare-error", STANDING, position=second, reason="nhầm", along="ACT")
     assert open_flags(ledger) == 0
     award = award_register(ledger, "2024").awards[0]
-    assert (award.points_then, award.only_corrected) == (Decimal("939.5"), True)
+    assert award.points_then == award.corrected.points == award.points == Decimal("938.5")
+    assert award.rejudged[0].first_recorded.points == Decimal("939.5")
     assert award.corrected.says == (
         f"sổ ghi nhầm 939,50 điểm, đã sửa ngày {viet_day(award.corrected.on)}; "
         "đúng là 938,50 điểm từ ngày 05/12/2024"
@@ -56,33 +48,33 @@ def test_a_corrected_slip_that_leaves_the_verdict_flags_nothing_and_is_told_as_a
 def test_a_change_after_the_grant_is_no_slip_though_it_is_corrected(office):
     year = TypedYear(office).verified().granted()
     year.mend("cut", points="113")
-    year.heard()
-    year.mend("ruling", effects=[{"unit": A, "criterion": "I.3", "points": "73", "seen": "75"}])
+    move(year, "112")
+    year.mend("move", lines=[{"criterion": "I.2", "seen": "113", "points": "111"}])
     award = award_register(year.ledger, "2024").awards[0]
     assert (award.corrected.points, award.points) == (Decimal("940.5"), Decimal("938.5"))
-    assert len(award.flagged) == 2
+    assert len(award.flagged) == 1
     assert "khi quyết định 940,50 điểm" in award.flagged[0].says
 
 
 @pytest.mark.resting
 def test_flags_close_when_the_verdict_is_that_of_the_grant_again(office):
     year = TypedYear(office).verified().granted()
-    for points, flags in (("70", 1), ("71", 2), ("113", 0), ("60", 1)):
-        flag = year.mend("cut", points=points).events[-1]
+    for points, flags in (("70", 1), ("71", 2), ("112", 0), ("60", 1)):
+        flag = move(year, points).events[-1]
         assert ("Đánh dấu xem xét lại" in flag.facts.words()) == bool(flags)
         assert open_flags(year.ledger) == flags
-    findings = findings_of_season(year.ledger, "2024").findings
+    findings = findings_of_season(year.ledger, "2024", valid_on=YEAR_END).findings
     assert sum(f.finding == "MOVED_AFTER_AWARD" for f in findings) == 3
 
 
-def test_a_flag_on_a_void_grant_is_no_finding_but_is_sealed_as_ever(office):
+def test_a_flag_on_a_void_grant_is_no_finding(office):
     year = TypedYear(office).verified().granted()
-    ledger, flag = year.ledger, year.mend("cut", points="70").events[-1]
+    ledger, flag = year.ledger, move(year, "70").events[-1]
     office.put("event.declare-error", COUNCIL, position=flag.facts.decided, reason="nhầm")
-    listed = findings_of_season(ledger, "2024").findings
+    listed = findings_of_season(ledger, "2024", valid_on=YEAR_END).findings
     assert "MOVED_AFTER_AWARD" not in {f.finding for f in listed}
-    sealed = findings_to_seal(cluster_dossier(ledger.reckoning(), "2024", "C1", ledger.today()))
-    assert "MOVED_AFTER_AWARD" in {f.code for f in sealed}
+    sealed = findings_to_seal(cluster_dossier(ledger.reckoning(), "2024", "C1", YEAR_END))
+    assert "MOVED_AFTER_AWARD" not in {f.code for f in sealed}
 
 
 @pytest.mark.resting
@@ -91,9 +83,10 @@ def test_no_flag_is_left_by_an_undone_correction_or_after_a_void_flag(office):
     first = year.mend("cut", points="70").events[0].position
     office.put("event.declare-error", STANDING, position=first, reason="nhầm", along="ACT")
     assert open_flags(year.ledger) == 0
-    flag = year.mend("cut", points="70").events[-1].position
+    flag = move(year, "70").events[-1].position
     office.put("event.declare-error", STANDING, position=flag, reason="nhầm")
-    year.mend("cut", points="112")
+    assert open_flags(year.ledger) == 0
+    move(year, "112")
     assert open_flags(year.ledger) == 0
 
 
@@ -104,8 +97,8 @@ def test_a_flag_by_hand_that_moved_no_verdict_stays_open(office):
         signs_of_violation=False, **office.of(A),
     ).position  # fmt: skip
     office.put("award.flag-review", STANDING, because_of=cause, cause="CONDUCT_MOVED", **AWARD)
-    year.mend("cut", points="70")
-    year.mend("cut", points="112")
+    move(year, "70")
+    move(year, "112")
     assert open_flags(year.ledger) == 1
 
 
@@ -113,12 +106,12 @@ def test_a_flag_by_hand_that_moved_no_verdict_stays_open(office):
 def test_a_flag_is_closed_with_a_reason_until_the_verdict_moves_further(office, by, points, flags):
     year = TypedYear(office).verified().granted()
     office.refused(Refused, "award.close-review", by, reason="vẫn đủ điểm", **AWARD)
-    year.mend("cut", points="70")
+    move(year, "70")
     office.refused(Refused, "award.close-review", by, **AWARD)
     office.refused(NotAllowed, "award.close-review", HEAD, reason="vẫn đủ điểm", **AWARD)
     office.put("award.close-review", by, reason="vẫn đủ điểm", **AWARD)
     assert open_flags(year.ledger) == 0
-    year.mend("cut", points=points)
+    move(year, points)
     assert open_flags(year.ledger) == flags
     year.mend("grant", day=25)  # carries the flags and their closing
     assert open_flags(year.ledger) == flags
@@ -126,8 +119,8 @@ def test_a_flag_is_closed_with_a_reason_until_the_verdict_moves_further(office, 
 
 def test_a_review_does_not_cover_a_verdict_that_was_before_it(office):
     year = TypedYear(office).verified().granted()
-    year.mend("cut", points="70")
-    year.mend("cut", points="20")
+    move(year, "70")
+    move(year, "20")
     office.put("award.close-review", COUNCIL, reason="vẫn đủ điểm", **AWARD)
-    year.mend("cut", points="70")
+    move(year, "70")
     assert open_flags(year.ledger) == 1

@@ -52,10 +52,8 @@ def test_an_awaited_rating_that_turns_out_well_asks_for_no_review(office):
     assert [one.strength for one in told(office, "AWARD_MOVED")] == ["WEAK"]
 
 
-@pytest.mark.parametrize(
-    ("day", "then"), [(22, (["AGAINST_RULES_NOW"], True)), (23, (["AGAINST_RULES"], False))]
-)
-def test_a_day_corrected_to_that_of_the_decision_brings_its_verdict(office, day, then):
+@pytest.mark.parametrize("day", [22, 23])
+def test_a_corrected_day_brings_its_verdict_and_the_first_one_stays_in_sight(office, day):
     quotas = [{"cluster": "C1", "level": "CITY_FLAG", "number": 1}]
     office.put("guidance.issue", DISTRICT, season="2024", quotas=quotas, document=PAPER)
     office.verified(A)
@@ -68,7 +66,11 @@ def test_a_day_corrected_to_that_of_the_decision_brings_its_verdict(office, day,
     assert state(office) == (["AGAINST_RULES"], False)
     act.body["corrects"] = {"position": position, "reason": "gõ nhầm ngày"}
     office.put(act.name, CITY, date(2024, 12, day), **act.path, **act.body)
-    assert state(office) == then
+    assert state(office) == (["AGAINST_RULES_NOW"], True)
+    (row,) = award_register(office.stand.ledger, "2024").awards
+    (step,) = row.rejudged
+    assert (step.first_recorded.against_rules, step.by_date.against_rules) == (True, False)
+    assert step.late == (step.position,)
     if day == 22:
         (shown,) = told(office, "OVERRIDE")
         assert "28/12/2024" in shown.says

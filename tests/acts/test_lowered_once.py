@@ -240,18 +240,19 @@ def test_the_register_says_the_points_of_the_day_beside_those_of_now(office):
     assert (fed["points"], fed["points_now"]) == (str(row.points_then), str(row.points))
 
 
-def test_an_award_judged_on_a_ground_that_is_void_by_now_says_so(excellent):
+def test_a_breach_whose_ground_is_void_by_now_is_cleared_but_stays_in_sight(excellent):
     lacking(excellent)
     at = excellent.stand.journal.head()[0]
     nominate(excellent, "GOV_FLAG", "TK")
     assert propose(excellent, "GOV_FLAG").contradicts
-    excellent.put("event.declare-error", COUNCIL, position=at, reason="nhầm đơn vị")
-    says = f"căn cứ ở sự kiện số {at} đã được tuyên bố ghi nhầm"
+    voiding = excellent.put("event.declare-error", COUNCIL, position=at, reason="nhầm đơn vị")
     ledger = excellent.stand.ledger
     rows = {r.level: r for r in award_register(ledger, "2024").awards}
-    assert says in rows["GOV_FLAG"].contradictions[0].says
+    proposal = rows["GOV_FLAG"].rejudged[-1]
+    assert (proposal.first_recorded.against_rules, proposal.by_date.against_rules) == (True, False)
+    assert proposal.late == (voiding.position,)
     found = findings_of_cluster(ledger, "2024", "C1").findings
-    assert says in next(f.says for f in found if f.finding == "AGAINST_RULES")
+    assert "AGAINST_RULES" not in {f.finding for f in found}
     marked = {e.position: attribution(e).void for e in history(ledger, "2024", A).entries}
     assert "vô hiệu" in marked[at]
 

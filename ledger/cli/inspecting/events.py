@@ -8,6 +8,7 @@ import typer
 
 from ledger.aggregates.meeting import MeetingKind
 from ledger.cli.console import say, tr
+from ledger.cli.inspecting.score_wording import rejudged_line
 from ledger.cli.inspecting.wording import (
     AnswerFormatter,
     cited_documents_text,
@@ -121,6 +122,8 @@ def history_lines(words: AnswerFormatter, answer: History) -> Iterator[str]:
             yield "    " + tr(
                 "Khi xét, tổng điểm bị ghi nhầm; đúng là {points}.", points=entry.corrected.points
             )
+        if entry.rejudged:
+            yield rejudged_line(entry.rejudged)
     yield from ("", *words.footer_lines())
 
 

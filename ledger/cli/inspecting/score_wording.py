@@ -38,6 +38,7 @@ from ledger.questions.awarding.eligibility import (
     VerdictTold,
     fits_lowered,
 )
+from ledger.questions.awarding.first_verdicts import RejudgedTold
 from ledger.questions.awarding.ground_conflicts import GroundConflict
 from ledger.questions.awarding.place_views import GradeOfUnit, PlacesOfAward
 from ledger.questions.scoring.explanation import Explanation
@@ -258,6 +259,12 @@ def fault_name(code: str) -> str:
     return code_name(code, FAULT_TITLES | _FAULTS)
 
 
+def rejudged_line(step: RejudgedTold) -> str:
+    """Return both verdicts of a step, with its event and the late entries that changed it."""
+    source = source_suffix(None, [step.position, *step.late])
+    return "    " + tr("Kết quả xét khác lúc ghi sổ, {says}", says=step.says) + source
+
+
 def award_lines(words: AnswerFormatter, award: AwardTold) -> Iterator[str]:
     """Yield an award's status and points, then its faults and remarks."""
     status = award_status(award)
@@ -289,9 +296,7 @@ def award_lines(words: AnswerFormatter, award: AwardTold) -> Iterator[str]:
     for fault in award.faults:
         source = source_suffix(fault.clause, fault.positions, words.rules)
         yield "    " + tr("Chưa đúng quy định: {fault}", fault=fault_name(fault.code) + source)
-    for step in award.rejudged:
-        source = source_suffix(None, [step.position, *step.late])
-        yield "    " + tr("Kết quả xét khác lúc ghi sổ, {says}", says=step.says) + source
+    yield from map(rejudged_line, award.rejudged)
     if award.unrecorded_steps:
         steps = join_parts(*map(fault_name, award.unrecorded_steps))
         yield "    " + tr("Có thể chỉ là chưa ghi: {steps}", steps=steps)

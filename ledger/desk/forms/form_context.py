@@ -54,6 +54,7 @@ from ledger.kernel.events import AnyRecorded, spellings, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
 from ledger.ledger import Ledger
+from ledger.projections.cluster_result import awards_by_date
 from ledger.projections.rosters import rosters
 from ledger.questions.awarding.award_candidates import awaited_awards, award_by_place
 from ledger.questions.awarding.award_register import award_register
@@ -547,7 +548,7 @@ class FormContext:
 
     @cached_property
     def _awards(self) -> Mapping[str, Award]:
-        return self._ledger.states(Award, self.season)
+        return awards_by_date(self._ledger.reckoning(), self.season)
 
     @property
     def unrated_organisations(self) -> Mapping[str, str]:

@@ -51,6 +51,8 @@ def _rows(
         )
         corrections = [revision.says.removeprefix("đã sửa: ") for revision in event.revisions]
         corrections += [f"Khi xét, {event.corrected.says}"] if event.corrected else []
+        if event.rejudged:
+            corrections.append(f"Kết quả xét khác lúc ghi sổ, {event.rejudged.says}")
         last = (
             event.by.role_name,
             names.on(event.by.body, event.on),

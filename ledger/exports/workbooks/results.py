@@ -308,6 +308,7 @@ class _ClusterData(NamedTuple):
 
     def _award_row(self, award: AwardTold, cluster_name: str | None) -> tuple[Cell, ...]:
         remarks = [f"Khi xét, {award.corrected.says}"] if award.corrected else []
+        remarks += (f"Kết quả xét khác lúc ghi sổ, {step.says}" for step in award.rejudged)
         remarks += (
             self.names.replace_codes(fault.says, award.decided_on) for fault in award.faults
         )

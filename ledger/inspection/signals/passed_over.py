@@ -2,7 +2,7 @@
 
 A signal is a hint for inspectors, computed from events. A cluster of competing units nominates some
 of them for an award (`level` is its code). Units are compared by their `_share`: points in per cent
-of their own scale. An event's `order` sorts it by when it happened, not by when it was entered.
+of their own scale.
 
 A unit that got fewer votes in the cluster's ballot does not count as passed over. A nomination has
 no field for a reason; what the author wrote on the preview (check) page counts as one.
@@ -23,7 +23,8 @@ from ledger.inspection.signals.grants import (
 )
 from ledger.inspection.signals.record import ClusterRecord
 from ledger.inspection.signals.view import SignalFigure, SignalKind, SignalView
-from ledger.kernel.events import Recorded
+from ledger.kernel.events import AnyRecorded, Recorded
+from ledger.projections.day_order import is_before
 from ledger.questions.disagreements.moved_places import carries_out
 from ledger.questions.inspecting.corrections import has_given_reason
 from ledger.questions.quotations import award_name
@@ -63,9 +64,7 @@ def passed_over_signals(record: ClusterRecord) -> Iterator[SignalView]:
         nomination, unit, passed_units = min(
             without_reason or passings, key=lambda passing: _share(passing.unit)
         )
-        totals = {
-            member.code: member.total_at(nomination.order) for member in (unit, *passed_units)
-        }
+        totals = {member.code: _total_at(member, nomination) for member in (unit, *passed_units)}
         award, best = award_name(record.rules, level), passed_units[0]
         yield PASSED_OVER.signal(
             phrase(
@@ -108,13 +107,13 @@ def _skipping_nominations(record: ClusterRecord) -> Iterator[_SkippingNomination
         level = event.facts.level
         # A nomination that implements the council's ruling on a dispute is not suspect.
         if any(
-            ruling.order < event.order and carries_out(ruling.facts, ruling.stream, event)
+            is_before(ruling, event) and carries_out(ruling.facts, ruling.stream, event)
             for ruling in rulings[level]
         ):
             continue
         own_votes = votes.get(unit.code, {}).get(level)
         passed_units = []
-        for other in _ranked_above(unit, units, event.order):
+        for other in _ranked_above(unit, units, event):
             if level in rules.rank and _is_left_out(other, members[other.code].award, level, rules):
                 is_outvoted = (
                     own_votes is not None
@@ -127,15 +126,21 @@ def _skipping_nominations(record: ClusterRecord) -> Iterator[_SkippingNomination
 
 
 def _ranked_above(
-    unit: UnitRecord, units: list[UnitRecord], order: tuple[int, int]
+    unit: UnitRecord, units: list[UnitRecord], nomination: AnyRecorded
 ) -> Iterator[UnitRecord]:
-    """Yield those of the `units` that are above `unit` now, and were at an event's `order`."""
-    share_then = unit.per_cent(unit.total_at(order))
+    """Yield those of the `units` that are above `unit` now, and were at its nomination."""
+    share_then = unit.per_cent(_total_at(unit, nomination))
     for other in units:
         is_above_now = _share(other) > _share(unit)
-        had_self_score = other.self_score.order < order
-        if is_above_now and had_self_score and other.per_cent(other.total_at(order)) > share_then:
+        was_above = other.per_cent(_total_at(other, nomination)) > share_then
+        if is_above_now and was_above and is_before(other.self_score, nomination):
             yield other
+
+
+def _total_at(unit: UnitRecord, nomination: AnyRecorded) -> Decimal:
+    """Return a unit's total on the day of a nomination; at the earliest, its first total."""
+    earlier = (row for row in reversed(unit.postings) if is_before(row.event, nomination))
+    return next(earlier, unit.postings[0]).total
 
 
 def _share(unit: UnitRecord) -> Decimal:

@@ -16,7 +16,7 @@ from decimal import Decimal
 from ledger.aggregates.award import Award, Level
 from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.ledger import Ledger
-from ledger.projections.cluster_result import cluster_result
+from ledger.projections.cluster_result import awards_by_date, cluster_result
 from ledger.projections.eligibility import build_unit_case, verdicts
 from ledger.questions.awarding.award_register import listed_result, listed_units
 from ledger.questions.awarding.award_views import AwardRegister, AwardTold
@@ -138,9 +138,8 @@ def candidates(
     awards = defaultdict(list)
     for progress in register.awards:
         awards[progress.unit].append(progress)
-    nominees = {
-        unit: state for unit, state in ledger.states(Award, season).items() if state.nominated
-    }
+    states = awards_by_date(ledger.reckoning(), season)
+    nominees = {unit: state for unit, state in states.items() if state.nominated}
     eligibility_by_unit = {
         basis.unit: basis for basis in eligibilities(ledger, season, [*nominees])
     }

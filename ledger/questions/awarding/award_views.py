@@ -180,11 +180,6 @@ class AwardTold:
         return self.points_then not in {None, self.points}
 
     @property
-    def only_corrected(self) -> bool:
-        """Whether the points differ from those then only because a typing slip was corrected."""
-        return bool(self.corrected and self.corrected.points == self.points)
-
-    @property
     def verdict_moved(self) -> bool:
         """Whether the rules say something else today than at the step, apart from the points."""
         earlier, now = self.verdict_then, self.verdict_now

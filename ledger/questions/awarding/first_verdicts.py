@@ -4,13 +4,17 @@ The ledger cannot know that a late entry or a correction is honest. So wherever 
 verdict of a nomination, proposal or decision, inspectors see both verdicts and that entry (ADR 66).
 """
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date
 
 from ledger.english.phrases import phrase
+from ledger.journal.journal import Cut
 from ledger.kernel.events import AnyRecorded
 from ledger.kernel.values import Points
-from ledger.projections.award_verdicts import RejudgedStep
+from ledger.ledger import Ledger
+from ledger.projections.award_verdicts import STEPS, RejudgedStep
+from ledger.projections.cluster_result import step_by_date
 from ledger.questions.quotations import quote_verdict
 
 
@@ -60,6 +64,17 @@ def rejudged_view(step: AnyRecorded) -> RejudgedTold | None:
         position=step.position, on=step.on, first_recorded=first, by_date=by_date, late=step.late,
         says=says,
     )  # fmt: skip
+
+
+def rejudged_views(
+    ledger: Ledger, cut: Cut, events: Iterable[AnyRecorded]
+) -> dict[int, RejudgedTold]:
+    """Return by position both verdicts of those stored events that have two."""
+    if not (steps := [event for event in events if type(event.facts) in STEPS]):
+        return {}
+    reckoning = ledger.reckoning(cut)
+    views = (rejudged_view(step_by_date(reckoning, step)) for step in steps)
+    return {view.position: view for view in views if view}
 
 
 def _with_breach(verdict: StepVerdictTold) -> str:

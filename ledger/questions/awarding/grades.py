@@ -21,6 +21,8 @@ from ledger.projections.cluster_result import UNIT_AGGREGATES
 from ledger.questions.answer import Moment
 from ledger.questions.awarding.placing import placing_of
 from ledger.questions.scoring.standings import standings
+from ledger.rulebook.placing import Placing
+from ledger.rulebook.regulation import Regulation
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,26 +82,11 @@ def cluster_grades(
         ]
     placing = placing_of(ledger, season, cluster, cut, later)
     decisions = decided_grades(ledger, season, units, cut)
-    names = {grade.code: grade.name for grade in rules.grades}
     grades = {}
     for row in ranking.rows:
-        by_rules = GradeByRules(pending=True)
-        reasons: tuple[str, ...] = ()
-        tied_for = None
-        if verdict := placing.grades.get(row.unit):
-            facts = placing.grounds[row.unit].facts
-            grade = verdict.highest if verdict.pending else verdict.grade
-            grounds = (position for finding in verdict.findings for position in finding.positions)
-            by_rules = GradeByRules(
-                grade=grade,
-                name=names.get(grade or ""),
-                points=facts.points,
-                layer=cast("Layer", row.layer) if facts.points is not None else None,
-                pending=verdict.pending,
-                positions=tuple(sorted({*facts.points_positions, *grounds})),
-            )
-            reasons = tuple(finding.says for finding in verdict.findings)
-            tied_for = next((beyond.number for beyond in facts.beyond if beyond.tied), None)
+        verdict = placing.grades.get(row.unit)
+        by_rules, tied_for = grade_by_rules(placing, rules, row.unit, row.layer)
+        reasons = tuple(finding.says for finding in verdict.findings) if verdict else ()
         state = decisions[row.unit]
         grades[row.unit] = GradedUnit(
             unit=row.unit, rank=row.rank, by_rules=by_rules, why=reasons, tied_for=tied_for,
@@ -107,3 +94,23 @@ def cluster_grades(
             differs=bool(state.decided and by_rules.is_contradicted_by(state.decided.grade, rules)),
         )  # fmt: skip
     return grades
+
+
+def grade_by_rules(
+    placing: Placing, rules: Regulation, unit: str, layer: str | None
+) -> tuple[GradeByRules, int | None]:
+    """Return the grade that the rules give a unit, and `GradedUnit.tied_for`."""
+    if not (verdict := placing.grades.get(unit)):
+        return GradeByRules(pending=True), None
+    facts = placing.grounds[unit].facts
+    grade = verdict.highest if verdict.pending else verdict.grade
+    grounds = (position for finding in verdict.findings for position in finding.positions)
+    by_rules = GradeByRules(
+        grade=grade,
+        name=next((rule.name for rule in rules.grades if rule.code == grade), None),
+        points=facts.points,
+        layer=cast("Layer", layer) if facts.points is not None else None,
+        pending=verdict.pending,
+        positions=tuple(sorted({*facts.points_positions, *grounds})),
+    )
+    return by_rules, next((beyond.number for beyond in facts.beyond if beyond.tied), None)

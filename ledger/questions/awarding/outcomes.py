@@ -48,6 +48,7 @@ from ledger.projections.cluster_result import (
     ClusterResult,
     MemberResult,
     result_from_histories,
+    with_steps_by_date,
 )
 from ledger.projections.day_order import DayKey
 from ledger.projections.rosters import MemberPlace, season_members, streams_relevant_to
@@ -345,7 +346,8 @@ def replayed_year(
         Guidance.stream_id(season),
         *map(Cluster.stream_id, neighbours),
     )
-    all_histories = reckoning.histories(sorted({*shared_streams}.union(*streams.values())))
+    all_streams = sorted({*shared_streams}.union(*streams.values()))
+    all_histories = with_steps_by_date(reckoning, reckoning.histories(all_streams))
 
     year_state = SeasonSnapshot(season, on, reckoning.regulations, streams)
     awards = {stream: past for stream, past in all_histories.items() if past and Award.owns(stream)}

@@ -12,6 +12,7 @@ from ledger.aggregates.grade import GradeDecided, UnitGrade
 from ledger.aggregates.meeting import Meeting, MeetingHeld, MeetingKind
 from ledger.journal.reckoning import Reckoning
 from ledger.kernel.events import AnyRecorded, Event, Recorded, standing
+from ledger.projections.day_order import in_day_order
 from ledger.questions.organising.council_size import ballot_notes, faults_of_count
 
 
@@ -21,7 +22,7 @@ def subject_code(recorded: AnyRecorded) -> str:
 
 
 class Proceedings:
-    """A season's valid award, grade, dispute and meeting events, in the order of recording.
+    """A season's valid award, grade, dispute and meeting events, in the order of days.
 
     Each `last_…` method that returns events gives the contents of one document: the last such
     event, and the earlier ones that cite the same document.
@@ -40,9 +41,7 @@ class Proceedings:
             for stream in self._reckoning.streams(kind.stream_prefix(self._season))
         ]
         histories = self._reckoning.histories(streams, whole=True).values()
-        return sorted(
-            (r for history in histories for r in standing(history)), key=lambda r: r.order
-        )
+        return in_day_order(event for history in histories for event in standing(history))
 
     def events_of_type[E: Event](
         self, kind: type[E], predicate: Callable[[E], object] = lambda _: True
@@ -110,7 +109,7 @@ def _last_cited(events: Sequence[Recorded[Any]]) -> list[Recorded[Any]]:
     """Return the events that cite the last one's document; of a unit and award only the last."""
     citing = [r for r in events if is_same_document(r.facts.document, events[-1].facts.document)]
     last = {(r.stream, getattr(r.facts, "level", None)): r for r in citing}
-    return sorted(last.values(), key=lambda r: r.order)
+    return in_day_order(last.values())
 
 
 def _voters(ballot: AwardBallotRecorded) -> tuple[object, ...]:

@@ -42,6 +42,7 @@ from ledger.questions.answer import (
     version_fields,
 )
 from ledger.questions.awarding.award_grounds import CorrectedTotal
+from ledger.questions.awarding.first_verdicts import RejudgedTold, rejudged_views
 from ledger.questions.inspecting.corrections import (
     acts_with_reason,
     corrected_streams,
@@ -189,6 +190,8 @@ class ListedEvent(EventTold):
     has_doubtful_time: bool = False
     corrected: CorrectedTotal | None = None
     """As in a unit's history."""
+    rejudged: RejudgedTold | None = None
+    """Set if an award's verdict by date is not the one first recorded, which `says` quotes."""
 
 
 class EventList(Answer):
@@ -459,6 +462,9 @@ def _listed_events(
         _view(events[position], versions, names, corrected_totals.get(position))
         for position in positions
     )
+    rejudged = rejudged_views(ledger, cut, events.values())
+    for view in views:
+        view.rejudged = rejudged.get(view.position)
     if clock_corrections(ledger):  # do not report a delay if the clock was unreliable
         for view in views:
             if doubt_declared_at(

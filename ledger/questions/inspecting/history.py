@@ -36,6 +36,7 @@ from ledger.questions.answer import (
     version_view,
 )
 from ledger.questions.awarding.award_grounds import CorrectedTotal, corrected_total
+from ledger.questions.awarding.first_verdicts import RejudgedTold, rejudged_views
 from ledger.questions.inspecting.event_filter import EventFilter
 from ledger.questions.inspecting.fact_versions import VersionKind, version_among
 from ledger.questions.inspecting.papers import PaperFate, document_changes, document_fates
@@ -59,6 +60,8 @@ class HistoryEntry(EventTold):
     """That person's name; set only if the caller may see it."""
     corrected: CorrectedTotal | None = None
     """Set if the event's verdict relied on a mistyped total that has since been corrected."""
+    rejudged: RejudgedTold | None = None
+    """Set if an award's verdict by date is not the one first recorded, which `says` quotes."""
 
 
 class History(Answer):
@@ -123,6 +126,8 @@ class EventWhole(Answer):
     """The current status of this event's cryptographic proof."""
     corrected: CorrectedTotal | None = None
     """Set if the event's verdict relied on a mistyped total that has since been corrected."""
+    rejudged: RejudgedTold | None = None
+    """Set if an award's verdict by date is not the one first recorded, which `says` quotes."""
 
 
 def history(
@@ -187,6 +192,7 @@ def history_entries(
     stream, entries = Scorecard.stream_id(season, unit), []
     is_corrected = any(event.corrects for event in by_position.values() if event.stream == stream)
     card = ledger.journal.history(stream, cut) if is_corrected else ()
+    rejudged = rejudged_views(ledger, cut, events)
     for recorded in events:
         criterion, before, after = figures[recorded.position]
         fields = version_fields(recorded, versions)
@@ -200,6 +206,7 @@ def history_entries(
                 person=person_reference(recorded),
                 person_name=names.get(recorded.position),
                 corrected=total_correction_for(ledger, recorded, lambda _: card) if card else None,
+                rejudged=rejudged.get(recorded.position),
             )
         )
     return tuple(entries)
@@ -371,6 +378,7 @@ def event(
         corrected=total_correction_for(
             ledger, recorded, lambda card: _card_if_corrected(ledger, card, cut)
         ),
+        rejudged=rejudged_views(ledger, cut, [recorded]).get(position),
     )
 
 

@@ -83,12 +83,7 @@ class AwardOnCard:
     reviewed: bool = False
     """Whether it was looked at again, and kept."""
     corrected: CorrectedTotal | None = None
-    """Set if `points` were mistyped, and corrected in place since."""
-
-    @property
-    def corrected_points(self) -> Points | None:
-        """The points that the unit truly had at the step."""
-        return self.corrected.points if self.corrected else self.points
+    """Set if the step was recorded with a mistyped total, since corrected to `points`."""
 
 
 class CardPage(NamedTuple):

@@ -26,7 +26,12 @@ from ledger.journal.reckoning import Reckoning, reckoned
 from ledger.journal.regulations import Regulations
 from ledger.kernel.events import AnyRecorded, standing, successors
 from ledger.kernel.values import LAST_POSITION
-from ledger.projections.cluster_result import ClusterResult, cluster_result, result_from_histories
+from ledger.projections.cluster_result import (
+    ClusterResult,
+    cluster_result,
+    result_from_histories,
+    with_steps_by_date,
+)
 from ledger.projections.criteria import line_of
 from ledger.projections.history import units_of
 from ledger.projections.rosters import season_members
@@ -197,7 +202,8 @@ def effect(
 @reckoned
 def cluster_events(reckoning: Reckoning, season: str, cluster: str) -> ClusterEvents:
     """Return what `effect` reads, for callers that suppose many things and keep no `Reckoning`."""
-    histories = reckoning.histories(streams_of(reckoning, season, cluster))
+    stored = reckoning.histories(streams_of(reckoning, season, cluster))
+    histories = with_steps_by_date(reckoning, stored)
     events = sorted(chain(*histories.values()), key=attrgetter("position"))
     present = successors(chain(*map(standing, histories.values())))
     year = reckoning.state(Season, season, undated=True)
