@@ -157,7 +157,8 @@ DISAGREEMENTS = declare_feed(
       left join {sql.objectors("stream")} on o.stream = 'dispute/' || d.season || '/' || d.code
       left join errors e on e.stream = 'dispute/' || d.season || '/' || d.code
       join lines l on l.season = d.season and l.code = d.code
-      left join {{at}}score s on s.season = d.season and s.unit = d.unit and d.criterion is not null
+      left join (select season, unit, position from {{at}}score) s
+        on s.season = d.season and s.unit = d.unit and d.criterion is not null
       left join voided v on v.season = d.season and d.criterion is not null
       {sql.criterion_join("k", "d.criterion")}
       where {sql.in_season("d")} and ({sql.CLUSTER_FILTER} or e.moved is not null)""",
