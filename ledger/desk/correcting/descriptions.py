@@ -25,7 +25,7 @@ def describe_corrections(ledger: Ledger, event: EventTold) -> list[str]:
     descriptions = []
     recorded = journal.at(event.position)
     declarations = [journal.at(event.voided_by)] if event.replaced_by and event.voided_by else []
-    for copy, change, _ in FactVersions([recorded, *declarations], journal).revisions(recorded):
+    for copy, change, *_ in FactVersions([recorded, *declarations], journal).revisions(recorded):
         body = (copy.corrects or copy).by.body
         first = journal.at(copy.act_from or copy.position)
         reason = reason_of(first.facts) if isinstance(first.facts, EnteredInError) else None

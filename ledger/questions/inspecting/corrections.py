@@ -57,7 +57,7 @@ def corrected_figures(
                 f"«{step.facts.short_label}» ngày {viet_day(step.on)}",
                 *([f"tiêu chí {criterion}"] if criterion else ()),
             )
-            for revision, description, moves_figure in versions.revisions(step):
+            for revision, description, moves_figure, _ in versions.revisions(step):
                 if not (moves_figure and revision.corrects):
                     continue
                 is_corrected_by_person = bool(revision.corrects.changes)
