@@ -12,7 +12,7 @@ type's `happened` names. There are four checks:
 - A command that meets a scorecard's later-dated events belongs before them (`late_papers`).
 
 The last three wrap a "decision", a function from a stream's state to new events. A stored event's
-payload is its `facts`. A payload's `goes_by_total` is set if it confirms a scorecard's total.
+payload is its `facts`.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -270,8 +270,8 @@ def must_not_precede(day: date, earlier: AnyRecorded, *, field: str) -> None:
 def later_dated_predecessors(ledger: Ledger, events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
     """Return the stored events that the dry-run `events` build on, but that are dated later.
 
-    These are the cases that the checks above let pass: a date was filled in automatically, or the
-    stored event only set points that the new one uses. Web pages ask the user about them.
+    The checks above let this pass if a date was filled in automatically. That date is then
+    probably wrong, so forms and imports ask the user.
     """
     histories = ledger.journal.histories([*{new.stream for new in events}])
     predecessors_by_position = {}
@@ -280,7 +280,7 @@ def later_dated_predecessors(ledger: Ledger, events: Sequence[AnyRecorded]) -> l
         if not (new.facts.follows and is_appended):
             continue
         past = standing(histories[new.stream])  # without voided events
-        for earlier in (*_predecessors(new.facts, past), *_sources_of_points(new.facts, past)):
+        for earlier in _predecessors(new.facts, past):
             is_plan = earlier.facts.planned
             if _best_known_day(new) < _best_known_day(earlier) and not is_plan:
                 predecessors_by_position[earlier.position] = earlier
@@ -290,29 +290,6 @@ def later_dated_predecessors(ledger: Ledger, events: Sequence[AnyRecorded]) -> l
 def _best_known_day(recorded: AnyRecorded) -> date:
     """Return an event's own date, or else its command's, even if nobody chose that."""
     return _occurrence_day(recorded.facts, recorded.on, is_dated=True) or recorded.on
-
-
-def _sources_of_points(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:
-    """Yield the events that set points that `event` uses: its criterion's, or for a total, any."""
-    criterion = getattr(event, "criterion", None)
-    for stored_event in past:
-        sets_one_criterion = hasattr(stored_event.facts, "after") and hasattr(
-            stored_event.facts, "criterion"
-        )
-        if sets_one_criterion and (
-            event.goes_by_total or stored_event.facts.criterion == criterion
-        ):
-            yield stored_event
-    if event.goes_by_total:
-        yield from (
-            stored_event for stored_event in past if _changes_listed_criteria(stored_event.facts)
-        )
-
-
-def _changes_listed_criteria(event: Event) -> bool:
-    """Return whether an event has a list of criteria, and changes the points of one of them."""
-    lines = getattr(event, "lines", ())
-    return any(hasattr(line, "after") and line.after != line.before for line in lines)
 
 
 def _predecessors(event: Event, past: Sequence[AnyRecorded]) -> Iterator[AnyRecorded]:

@@ -1,7 +1,8 @@
 """Run a series of commands (loạt việc) in memory, then record all of them or none.
 
 Each command has its own date, author and source document. It is validated as if it were
-submitted alone, and sees the events of those before it, even a new regulation or season.
+submitted alone, and sees the events of those before it, even a new regulation or season. One
+that is dated before stored events is inserted at its day (`late_papers`).
 
 An `Act` is a decision (a function from an aggregate's state to events) bound to its stream. A
 `Mandate` is a command's metadata, and a `Desk` the context that records decisions. `rulings` are
@@ -79,17 +80,22 @@ class ActSeries(BufferingJournal):
         return sha256(repr((fingerprints, rulings)).encode()).hexdigest()
 
     def record_all(
-        self, rulings: Sequence[str], extra_writes: Sequence[Write], command: str | None = None
+        self,
+        rulings: Sequence[str],
+        extra_writes: Sequence[Write],
+        command: str | None = None,
+        content: bytes | None = None,
     ) -> Receipt:
         """Commit the series and `rulings`. Raises `Conflict` if the ledger has changed.
 
-        `extra_writes` go into the same database transaction. `command` is the command id.
+        `extra_writes` go into the same database transaction. `command` is the command id, and
+        `content` what a repeated command must match.
         """
         acts = [*self.acts, *acts_recording_rulings(self._mandate.by, rulings)]
         # The events refer to each other by position, and were validated against one snapshot.
         if self.buffered_events:
             acts[0] = _require_start_position(self.buffered_events[0].position, acts[0])
-        desk = replace(self._desk, mandate=replace(self._mandate, command=command))
+        desk = replace(self._desk, mandate=replace(self._mandate, command=command), content=content)
         # `gathered`: dates were checked, and derived events added, when each command was buffered.
         return desk.record(acts, relies_on=self.relies_on, beside=extra_writes, gathered=True)
 

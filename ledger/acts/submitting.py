@@ -224,7 +224,7 @@ def _route(request: _Request, desk: Desk) -> Receipt:
     """
     action = request.action
     fields = vars(request.body)
-    has_day = desk.mandate.dated and may_be_late(action) and desk.ledger.journal.has_read_models
+    has_day = desk.mandate.dated and may_be_late(action)
     if not (has_day or fields.get("corrects")):
         return _decide(request, desk)
 

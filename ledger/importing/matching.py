@@ -203,6 +203,6 @@ def voided_on_purpose(history: Sequence[AnyRecorded]) -> frozenset[int]:
 
     This excludes events that a load replaced, or that were only voided along with another.
     """
-    declarations = (event for event in history if isinstance(event.facts, EnteredInError))
+    declarations = (e for e in history if isinstance(e.facts, EnteredInError) and not e.makes_room)
     deliberate = (e for e in declarations if not was_loaded(e) and (e.corrects or not e.causation))
     return voided(history) & {event.facts.position for event in deliberate}

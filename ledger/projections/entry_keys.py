@@ -99,16 +99,21 @@ def _entry_starts(load: Sequence[AnyRecorded]) -> Iterator[tuple[int, int]]:
     """Yield (position, position of its entry's first event) for events of rows and corrections.
 
     A row or a correction starts an entry. The events after it belong to that entry, until the next
-    one starts or a preparatory event comes.
+    one starts or a preparatory event comes. A late row's entry starts with the declarations that
+    make room for it.
     """
     declarations = [event for event in load if type(event.facts) is EnteredInError]
     causes = {event.causation for event in declarations}
     entry_start: int | None = None
+    awaits_late_row = False
     for event in load:
         if type(event.facts) is EnteredInError:
             # A correction's first declaration is the `causation` of its other declarations.
             starts_correction = event.corrects or event.position in causes
             entry_start = event.causation or (event.position if starts_correction else None)
+            awaits_late_row = event.makes_room
+        elif awaits_late_row and event.inserted_at and not event.corrects:
+            awaits_late_row = type(event.facts) is ReviewOpened
         elif _is_row(event):
             entry_start = event.position
         elif not event.corrects and _is_preparation(event):

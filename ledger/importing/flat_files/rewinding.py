@@ -2,9 +2,9 @@
 
 A folder of tables is imported again after each edit, and must give the same results whatever
 edits led to its last state. A "fact" is an event described as a table row: `fact["unit"]` is a
-cell, and `fact.file` names the table. Most edits just correct one event. A row that is added late,
-a removed row or a new order needs more: the ledger is rewound to before the fact, and the rows
-are then recorded as an empty ledger would get them. For example, removing the first of two
+cell, and `fact.file` names the table. Most edits just correct or insert one event. A removed
+row or a new order needs more: the ledger is rewound to before the fact, and the rows are then
+recorded as an empty ledger would get them. For example, removing the first of two
 adjustments of a criterion voids both; the second is then recorded again from its row.
 """
 

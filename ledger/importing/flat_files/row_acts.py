@@ -14,10 +14,11 @@ from itertools import count
 from typing import Any
 
 from ledger.acts.act import ACTIONS, Desk
-from ledger.acts.awarding.award_flags import step_verdict
+from ledger.acts.correcting.past_of_day import stream_at_day
+from ledger.acts.days import is_later
 from ledger.acts.lookups import with_groups
 from ledger.acts.organising.new_codes import CodeGenerator
-from ledger.acts.scope import Scope, cluster_of, scope_of
+from ledger.acts.scope import Scope, cluster_of
 from ledger.acts.submitting import put
 from ledger.aggregates.body import Body, BodyKind
 from ledger.aggregates.cluster import Cluster
@@ -49,7 +50,7 @@ from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import as_recorded
-from ledger.kernel.events import AnyRecorded
+from ledger.kernel.events import State
 from ledger.kernel.refusals import Refused
 from ledger.kernel.values import viet_day
 from ledger.ledger import Ledger
@@ -120,29 +121,6 @@ class RowActs:
         if last and isinstance(last[0].facts, ReviewOpened) and last[0].facts.implied:
             self.void(last[0].position, self._correction_reason or "")
 
-    def open_review_earlier(self, row: Row, reason: str) -> Sequence[AnyRecorded]:
-        """Move the opening of a review that a later row implied to the day of this row."""
-        for event in self.card(row["unit"]).past:
-            if isinstance(event.facts, ReviewOpened) and event.facts.implied and event.on > row.day:
-                corrects = {"position": event.position, "reason": reason}
-                fields = {
-                    "on": row.day,
-                    "unit": row["unit"],
-                    **self._on_behalf_of_leader(row, "HEAD"),
-                }
-                return self._run_command(
-                    "scorecard.open-review", corrects=corrects, **fields
-                ).events
-        return ()
-
-    def is_outdated(self, award: RecordedFact) -> bool:
-        """Return whether an award's eligibility verdict would differ if redone."""
-        event, unit, level = award.event, award["unit"], award["level"]
-        mandate = Mandate(by=self._actor, on=event.on, dated=True)
-        desk = Desk(self._ledger, mandate, scope_of(self._ledger, event, event.on))
-        verdict = step_verdict(desk, self._season_code, unit, level)
-        return verdict.then.differs(event.facts.verdict)
-
     def shares_points(self, fact: Fact, criterion: str) -> bool:
         """Return whether a criterion or a group shares any points with that of a fact."""
         if criterion == fact["criterion"]:
@@ -179,10 +157,18 @@ class RowActs:
             )
             raise Refused(says, field=row.day_column, code="wrong-day")
 
-    def card(self, unit: str, criteria: Collection[str] = ()) -> Scorecard:
-        """Return a unit's scorecard, with the group definitions that `criteria` need."""
+    def card(self, unit: str, criteria: Collection[str] = (), day: date = date.max) -> Scorecard:
+        """Return a unit's scorecard on `day`, with the group definitions that `criteria` need."""
         desk = Desk(self._ledger, Mandate(by=self._actor, on=date.max), Scope())
-        return with_groups(desk, self._ledger.state(Scorecard, self._season_code, unit), criteria)
+        return with_groups(desk, self._state_on(day, Scorecard, unit), criteria)
+
+    def _state_on[S: State](self, day: date, kind: type[S], code: str) -> S:
+        """Return the state of one of the season's streams, as a command of `day` sees it."""
+        state = self._ledger.state(kind, self._season_code, code)
+        if all(event.on <= day for event in state.past):
+            return state
+        untouched, moved_ahead, _ = stream_at_day(state.past, day)
+        return kind.folded(state.stream, (*untouched, *moved_ahead))
 
     def _run_command(self, name: str, /, **values: object) -> Receipt:
         """Run a command with those of the values that it accepts."""
@@ -245,7 +231,7 @@ class RowActs:
                 return "party-rating.record", fields
             return _rating_revision(row, wrong, fields, earlier_status=old_rating.status)
         code = self._party_organisation_of(row)
-        rating = self._ledger.state(PartyRating, self._season_code, code).rating if code else None
+        rating = self._state_on(row.day, PartyRating, code).rating if code else None
         fields |= {"organisation": code, "seen": rating and rating.level}
         # The official rating that follows a provisional one is not a revision.
         if not rating or (rating.status == "PROVISIONAL" and row["status"] == "OFFICIAL"):
@@ -313,8 +299,9 @@ class RowActs:
             author = self._on_behalf_of_leader(row, "HEAD")
         else:
             author = self._author(row)
-        if card.stage is CardStage.SUBMITTED:
-            # Open the review by the table command, which marks it as implied by no document.
+        if card.stage is self.card(row["unit"]).stage is CardStage.SUBMITTED:
+            # Open the review by the table command, which marks it as implied by no document. A
+            # review that was opened later moves up when the row is inserted.
             self._run_command(
                 "cluster.adjust", on=row.day, cluster=self.cluster_of(row), **author,
                 table=[{"unit": row["unit"], "opened": True}],
@@ -337,6 +324,8 @@ class RowActs:
         reference = self._find_reprimand(row["unit"], row["reprimand"])
         batch = self._ledger.state(ReprimandBatch, self._season_code, reference["batch"])
         withdrawal = batch.withdrawal_position(reference["document"], row["unit"])
+        if withdrawal and not wrong and is_later(self._ledger.journal.at(withdrawal), row.day):
+            withdrawal = None
         is_reversal = isinstance(wrong.event.facts, ReprimandReversed) if wrong else withdrawal
         if is_reversal and (batch.stream, reference["document"]) in card.reprimands:
             return "scorecard.reverse-reprimand", fields | {"withdrawal": withdrawal}
@@ -350,7 +339,9 @@ class RowActs:
     ) -> tuple[Scorecard, dict[str, Any]]:
         """Return the unit's scorecard, and the change of points as the acts take it."""
         unit, criterion = row["unit"], row["criterion"]
-        card = self.card(unit, [criterion])
+        card = self.card(unit, [criterion], date.max if wrong else row.day)
+        if not card.leaves:  # If the self-score is of a later day, the command says so.
+            card = self.card(unit, [criterion])
         if not card.leaves:
             says = both(
                 f"{unit} chưa có điểm tự chấm",

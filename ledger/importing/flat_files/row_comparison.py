@@ -2,11 +2,10 @@
 
 A fact is what one row states, such as an adjustment of a unit's points. However the folder
 was edited between loads, the result must equal that of loading it into an empty ledger.
-So a row that arrives late rewinds the later facts on the same subject: they are voided, and
-recorded again after it. For example, adding a row of 10 December for a criterion that was adjusted
-on 15 December voids that adjustment, records the row, and records the adjustment again. A letter is
-one reprimand document, with a row for each unit. An "unlisted" fact is recorded but has no row; it
-is "gone" if it is to be voided.
+A row that arrives late is inserted at its day, like any command (ADR 66). Only a new order within a
+day, or a removed row, rewinds the facts on the same subject: they are voided, and recorded again. A
+letter is one reprimand document, with a row for each unit. An "unlisted" fact is recorded but has
+no row; it is "gone" if it is to be voided.
 
 `RowMatching` decides which recorded fact each row is; this module acts on that. A row that
 may depend on a faulty (doubtful) one counts as unchecked, to avoid follow-on errors.
@@ -21,8 +20,8 @@ from typing import Literal
 from pydantic import ValidationError
 
 from ledger.acts.series import ActSeries
-from ledger.aggregates.scorecard import SelfScoreSubmitted
-from ledger.aggregates.scorecard.movements import line_movements
+from ledger.aggregates.party_rating import PartyRatingRecorded
+from ledger.aggregates.scorecard import CriterionScored
 from ledger.english.faults import in_english
 from ledger.english.phrases import phrase
 from ledger.importing.flat_files.facts import FILES, Fact, RecordedFact, RecordedFacts, Row
@@ -30,7 +29,7 @@ from ledger.importing.flat_files.ordering import order_rows
 from ledger.importing.flat_files.rewinding import FactRewinder
 from ledger.importing.flat_files.row_acts import RowActs
 from ledger.importing.flat_files.row_matching import RowMatching
-from ledger.importing.flat_files.tables import ADJUSTMENTS, AWARDS, RATINGS, REPRIMANDS, WITHDRAWALS
+from ledger.importing.flat_files.tables import RATINGS, REPRIMANDS, WITHDRAWALS
 from ledger.kernel.actors import Actor
 from ledger.kernel.bilingual import both
 from ledger.kernel.chosen_language import as_recorded
@@ -85,7 +84,7 @@ class RowComparison:
         self.entries = RecordedFacts(ledger, season)
         """The facts that the ledger has for the season. `acts` runs the commands for rows."""
         self._rewinding = FactRewinder(ledger, self.acts, self.entries)
-        """Voids recorded facts that are wrong, or that must be recorded again after a late row."""
+        """Voids recorded facts that are wrong, or that must be recorded again in another order."""
         self._rows = [fact for row in rows for fact in row.with_withdrawal()]
         self._doubtful: list[Fact] = [row for row in self._rows if not row.source.is_readable]
         self._outcomes: dict[Fact, Outcome] = dict.fromkeys(self._doubtful, "faulty")
@@ -114,14 +113,11 @@ class RowComparison:
         self._row_indexes = {row.key: turn for turn, row in enumerate(rows)}
         self._row_of = {matching.facts[row].key: row for row in rows if row in matching.facts}
         self._unlisted_sort_positions = self._places_of_unlisted()
-        awards = [fact for fact in self.entries if fact.file == AWARDS.file and fact.is_loaded]
         self._void_and_correct(rows)
         self._record_missing(rows, progress)
-        if not self.faults:
-            self._refresh_outdated_awards(awards)
 
     def _void_and_correct(self, rows: Sequence[Row]) -> None:
-        """Prepare the ledger, so that each row that it then lacks can simply be appended."""
+        """Prepare the ledger, so that each row that it then lacks can be recorded at its day."""
         matching = self._matching
         for fact in sorted(matching.gone, key=self._order, reverse=True):
             self._attempt(fact.as_row(), partial(self._void_gone, fact))
@@ -130,7 +126,7 @@ class RowComparison:
         for row in (row for row in rows if row in matching.changed):
             self._attempt(row, partial(self._correct, row, matching.facts[row]))
         for row in rows:
-            self._attempt(row, partial(self._rewind_later_facts, row))
+            self._attempt(row, partial(self._rewind_followers, row))
 
     def _record_missing(self, rows: Sequence[Row], progress: Callable[[int, int], None]) -> None:
         """Record, in order, the new rows and the facts that were rewound."""
@@ -315,29 +311,20 @@ class RowComparison:
             if fact["code"] == wrong["code"]
         )
 
-    def _rewind_later_facts(self, row: Row) -> None:
-        """Void the facts that should follow a row that is not recorded yet."""
+    def _rewind_followers(self, row: Row) -> None:
+        """Void the facts that should follow a new row, but that inserting it cannot put there.
+
+        A command comes last on its day. And it cannot turn a later first rating or first score
+        into a revision, which is another kind of event.
+        """
         if self.entries.find(row) or row.file == REPRIMANDS.file:
             return
         for fact in self.entries.of_unit(row["unit"]):
-            is_later = self._order(fact) > self._order(row)
-            if is_later and self.entries.find(fact) and self._rewinding.is_same_subject(row, fact):
+            is_first = type(fact.event.facts) in {PartyRatingRecorded, CriterionScored}
+            must_follow = (is_first or fact.day == row.day) and self._order(fact) > self._order(row)
+            is_affected = must_follow and self._rewinding.is_same_subject(row, fact)
+            if is_affected and self.entries.find(fact) and not self._rewinding.obstacle(fact):
                 self._rewind(fact)
-        if row.sets_points:
-            self._require_no_later_points(row)
-        if row.file == ADJUSTMENTS.file:
-            reason = self._correction_reason or as_recorded(_LATE_ROW_REASON)
-            self.entries.add(self.acts.open_review_earlier(row, reason))
-
-    def _require_no_later_points(self, row: Row) -> None:
-        """Refuse if a later event that no table has, such as a formula's, sets the row's points."""
-        for event in self.acts.card(row["unit"]).past:
-            is_later = event.on > row.day and event.topic != SelfScoreSubmitted.topic
-            if is_later and any(
-                self.acts.shares_points(row, movement.criterion)
-                for movement in line_movements(event.facts)
-            ):
-                raise _command_required(event)
 
     def _displaced_rows(self) -> Iterator[Row]:
         """Yield rows that restore the facts which were rewound but are not in the folder."""
@@ -359,8 +346,11 @@ class RowComparison:
             others = [r for r in self._letter_of(row) if r is not row and r not in self._outcomes]
             others = [r for r in others if r.file == row.file and not self.entries.find(r)]
             former = self._matching.facts.get(row)
-            receipt = self.acts.record([row.completed_by(former), *others])
-            self.entries.add(receipt.events)
+            start = len(self._series.buffered_events)
+            try:
+                receipt = self.acts.record([row.completed_by(former), *others])
+            finally:  # Opening the review for a row may move other facts, even if the row fails.
+                self.entries.add(self._series.buffered_events[start:])
             self._warn(row, receipt.notices, receipt.events)
             fact = self.entries.find(row) or _refuse_wrong_author(receipt.events)
         if row["from_points"] is not None and fact["from_points"] not in {None, row["from_points"]}:
@@ -379,24 +369,6 @@ class RowComparison:
                 "Not recorded: only the revision of a rating has a reason.",
             )
             self.warnings.append(row.remark("reason", says))
-
-    def _refresh_outdated_awards(self, awards: Sequence[RecordedFact]) -> None:
-        """Record imported awards again if this load has made their stored verdict outdated.
-
-        An award that was entered by a command keeps the verdict that its author saw, and is
-        flagged for review instead.
-        """
-        changed_codes = {event.stream.rpartition("/")[2] for event in self._series.buffered_events}
-        changed_codes.update(*(event.facts.concerns() for event in self._series.buffered_events))
-        changed_codes.update(fact["unit"] for fact in self._rewinding.voided)
-        for old_award in (award for award in awards if award["unit"] in changed_codes):
-            award = self.entries.find(self._row_of.get(old_award.key, old_award))
-            if award and self.acts.is_outdated(award) and not self._rewinding.obstacle(award):
-                already_voided = len(self._rewinding.voided)
-                self._attempt(award.as_row(), partial(self._rewind, award))
-                for fact in reversed(self._rewinding.voided[already_voided:]):  # earliest first
-                    row = fact.as_row()
-                    self._attempt(row, partial(self._record, row))
 
     def _may_depend_on(self, row: Row, faulty: Fact) -> bool:
         """Return whether correcting a faulty row could change the outcome of another."""

@@ -93,6 +93,8 @@ class LoadCheck:
     """Remarks on how the files were interpreted. The dict serves as an ordered set."""
     in_place_corrections: list[tuple[dict[str, str], dict[str, Any]]] = field(default_factory=list)
     """Corrections of self-scores that were reviewed since: the path and body of each act."""
+    late_self_scores: list[tuple[dict[str, str], dict[str, Any]]] = field(default_factory=list)
+    """Likewise, self-scores that a formula compares with scorecards of later days."""
 
     # The season according to the files
 

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from datetime import date
 from functools import partial
 
+from ledger.acts.days import is_later
 from ledger.acts.scoring.recomputing import ComparisonGroup, comparison_of, recomputation_decision
 from ledger.aggregates.cluster import Cluster, MemberAdmitted
 from ledger.aggregates.scorecard import Scorecard
@@ -31,6 +32,14 @@ def planned_comparison(check: LoadCheck, criteria: str) -> ComparisonGroup:
     ]
     cards = [check.plan.state(Scorecard, stream) for stream in streams]
     return comparison_of(criteria, cards, cluster, check.days[1])
+
+
+def has_later_rivals(check: LoadCheck, criteria: str, day: date) -> bool:
+    """Return whether a stored scorecard under a criteria set has an event of a later day."""
+    cluster = check.plan.state(Cluster, Cluster.stream_id(criteria.split("/")[2]))
+    streams = {Scorecard.stream_id(check.season, member.what) for member in cluster.members}
+    cards = (check.stored_state(Scorecard, stream) for stream in streams)
+    return any(is_later(r, day) for card in cards if card.criteria == criteria for r in card.past)
 
 
 def recompute(check: LoadCheck, criteria: str, unit: str, on: date) -> None:

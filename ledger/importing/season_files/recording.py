@@ -29,6 +29,7 @@ from ledger.acts.notices import notices_on
 from ledger.acts.overrulings import acts_recording_rulings
 from ledger.acts.policy import SEASON_LOAD, Scope, require
 from ledger.acts.rehearsal import rehearse
+from ledger.acts.series import ActSeries
 from ledger.acts.submitting import put
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.cluster import Cluster
@@ -51,7 +52,7 @@ from ledger.importing.season_files.plan import Plan
 from ledger.importing.season_files.scores import check_self_scores
 from ledger.importing.season_files.season_toml import SEASON
 from ledger.importing.season_files.seasons import check_season
-from ledger.journal.journal import Act, Mandate
+from ledger.journal.journal import Act, Mandate, Receipt
 from ledger.journal.mapper import canonical
 from ledger.kernel.actors import CITY, Actor
 from ledger.kernel.bilingual import both, english_of, join_messages
@@ -90,8 +91,8 @@ _COUNTED = {
 }
 
 Totals = tuple[tuple[str, Decimal | None], ...]
-InPlace = Sequence[tuple[dict[str, str], dict[str, Any]]]
-"""The path and body of each command that corrects an already reviewed self-score."""
+Requests = Sequence[tuple[dict[str, str], dict[str, Any]]]
+"""The path and body of each command that corrects a reviewed self-score, or inserts a late one."""
 # `_ANYWAY` is the user's choice («co» is yes, «khong» no) to correct despite the warnings.
 _SUBMIT, _ANYWAY = "cluster.submit-scores", (FOLLOW_CHOICE, "co")
 
@@ -216,17 +217,17 @@ def season_load(
     rules = None
     with suppress(Unknown):  # reported when the files are checked
         rules = ledger.regulations.by_id(mandate.regulation)
-    acts, relies_on, remarks, totals, in_place = _plan_load(
+    acts, relies_on, remarks, totals, in_place, late = _plan_load(
         ledger, files.read(answers, rules), day, correcting
     )
-    transaction_count = len(in_place) + (1 if acts else 0)
+    transaction_count = len(in_place) + (1 if acts or late else 0)
     if isinstance(ledger.journal, PreviewJournal) and transaction_count > 1:
         # «This page replaces only one reviewed scorecard at a time; use the command line.»
         says = "trang này mỗi lần chỉ thay một phiếu đã rà soát; dùng lệnh thidua season load"
         raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", says),))
     corrections, correction_remarks = _correct(ledger, by, in_place, answers)
     remarks += correction_remarks
-    if not acts:
+    if not (acts or late):
         # Answering «nothing new» confirms the events that were read, so they must be replicated.
         ledger.journal.wait_replicated()
         return SeasonLoadResult(season, corrections, remarks=remarks)
@@ -234,9 +235,27 @@ def season_load(
         by, describe_all_rulings(answers.preview) if answers.preview else ()
     )
     desk = Desk(ledger, replace(mandate, rules=rules), Scope(), content)
-    receipt = desk.record(acts, relies_on=relies_on)
+    if late:
+        receipt = _record_with_late(desk, acts, relies_on, late)
+    else:
+        receipt = desk.record(acts, relies_on=relies_on)
     remarks += (*notices_on(ledger, receipt.events),)
     return SeasonLoadResult(season, corrections + receipt.events, receipt.again, remarks, totals)
+
+
+def _record_with_late(
+    desk: Desk, acts: Sequence[Act[Any]], relies_on: dict[str, int], late: Requests
+) -> Receipt:
+    """Record the plan, then insert each late self-score at its day, in one transaction."""
+    series = ActSeries(desk.ledger, desk.mandate.by)
+    if acts:
+        replace(desk, ledger=series.ledger).record(acts, relies_on=relies_on)
+    for path, body in late:
+        try:
+            series.put(_SUBMIT, **path, **body)
+        except (Refused, NotAllowed) as refusal:
+            raise FaultyFiles((FileFault(SELF_SCORES.file, 0, "", refusal.says),)) from None
+    return series.record_all((), (), desk.mandate.command, desk.content)
 
 
 def _require_right_to_load(ledger: Ledger, by: Actor, day: date, season: str, council: str) -> None:
@@ -258,7 +277,7 @@ def _is_superseded(ledger: Ledger, events: Sequence[AnyRecorded]) -> bool:
 
 
 def _correct(
-    ledger: Ledger, actor: Actor, requests: InPlace, answers: Answers
+    ledger: Ledger, actor: Actor, requests: Requests, answers: Answers
 ) -> tuple[tuple[AnyRecorded, ...], tuple[str, ...]]:
     """Correct reviewed self-scores; return the events, and remarks on the agreed totals that move.
 
@@ -305,8 +324,8 @@ def _correct(
 
 def _plan_load(
     ledger: Ledger, files: SeasonFiles, on: date, correcting: str | None
-) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals, InPlace]:
-    """Return the acts, the versions that they rely on, remarks, totals, and corrections in place.
+) -> tuple[list[Act[Any]], dict[str, int], tuple[str, ...], Totals, Requests, Requests]:
+    """Return the acts, the versions they rely on, remarks, totals, corrections and late scores.
 
     Raises FaultyFiles if there are errors. The `LoadCheck` is not returned, so that the parsed
     files, which may be large, can be freed before recording.
@@ -322,6 +341,7 @@ def _plan_load(
         (*files.remarks, *check.remarks),
         _totals(check),
         check.in_place_corrections,
+        check.late_self_scores,
     )
 
 

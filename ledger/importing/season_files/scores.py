@@ -45,6 +45,7 @@ from ledger.importing.season_files.check import (
     remedy_by_voiding,
 )
 from ledger.importing.season_files.comparative_scores import (
+    has_later_rivals,
     planned_comparison,
     recompute,
     recompute_after_rejoining,
@@ -82,6 +83,10 @@ def check_self_scores(check: LoadCheck, tables: Mapping[Group, GroupCriteria]) -
     table, units = check.files.self_scores, check.files.units
     codes = units.rows_by("unit").keys()
     of_unit = {unit: rows for unit, rows in table.rows_by("unit").items() if unit is not None}
+    if any(row["measured"] is not None for row in table.rows):
+        # A formula may compare a result with those sent before, so the rows' order must not count.
+        days = {unit: _sending_day(check, rows) for unit, rows in of_unit.items()}
+        of_unit = {unit: of_unit[unit] for unit in sorted(days, key=lambda u: (days[u], u))}
     _ask_about_unlisted(check, of_unit.keys())
     voided_units = set[str]()
     for index, (unit, rows) in enumerate(of_unit.items()):
@@ -110,7 +115,7 @@ def check_self_scores(check: LoadCheck, tables: Mapping[Group, GroupCriteria]) -
         else:
             _report_missing_table(check, cell, group, tables)
     for unit, rows in of_unit.items():
-        if unit not in voided_units:
+        if unit not in voided_units and not check.late_self_scores:  # Those change the points.
             _check_computed_points(check, unit, rows)
 
 
@@ -250,6 +255,10 @@ def _check_sending_day(check: LoadCheck, rows: Sequence[FileRow]) -> date:
             CellRef(check.files.self_scores, dated_rows[0], "on"),
             both("trước ngày đầu năm thi đua", "This is before the season."),
         )
+    return _sending_day(check, rows)
+
+
+def _sending_day(check: LoadCheck, rows: Sequence[FileRow]) -> date:
     return _stated_day(check, rows) or check.files.assumed_days.get(rows[0]["unit"], check.on)
 
 
@@ -461,6 +470,10 @@ def _submit(
     leaves = criteria.leaves(unit)
     lines = [_self_scored_line(row, leaves[row["code"]]) for row in rows]
     is_compared = any(leaf.is_against_leader for leaf in leaves.values())
+    if is_compared and not assumptions and has_later_rivals(check, criteria.stream, on):
+        path = {"season": check.season, "cluster": CriteriaSet.part(criteria.stream, "cluster")}
+        check.late_self_scores.append((path, _request(check, rows, leaves, None)))
+        return
     others = (
         planned_comparison(check, criteria.stream).results_of_others(unit) if is_compared else {}
     )
@@ -568,21 +581,27 @@ def _try_to_void(check: LoadCheck, card: Scorecard) -> bool:
 def _plan_correction(
     check: LoadCheck, card: Scorecard, rows: Sequence[FileRow], submission: AnyRecorded
 ) -> None:
-    """Plan to correct a reviewed self-score in place. If it cited no document, cite the file."""
-    unit = card.unit
-    file = rows[0].part.file or check.files.self_scores.file
-    row_lines = ((row, _self_scored_line(row, card.leaves[row["code"]])) for row in rows)
-    body = {
-        "lines": [
-            {"unit": unit, "note": row["note"], **line.model_dump(exclude_unset=True)}
-            for row, line in row_lines
-        ],
-        "document": submission.facts.document or {"printed": f"Bảng điểm tự chấm, tệp {file}"},
-        "on": _stated_day(check, rows),
-        "corrects": {"position": submission.position, "reason": check.correction_reason},
-    }
+    """Plan to correct a reviewed self-score in place."""
+    body = _request(check, rows, card.leaves, submission.facts.document)
+    body["corrects"] = {"position": submission.position, "reason": check.correction_reason}
     cluster = CriteriaSet.part(submission.facts.criteria, "cluster")
     check.in_place_corrections.append(({"season": check.season, "cluster": cluster}, body))
+
+
+def _request(
+    check: LoadCheck, rows: Sequence[FileRow], leaves: Mapping[str, Leaf], paper: DocumentRef | None
+) -> dict[str, object]:
+    """Return the body of the command that submits a unit's rows. It cites `paper`, or the file."""
+    file = rows[0].part.file or check.files.self_scores.file
+    row_lines = ((row, _self_scored_line(row, leaves[row["code"]])) for row in rows)
+    return {
+        "lines": [
+            {"unit": row["unit"], "note": row["note"], **line.model_dump(exclude_unset=True)}
+            for row, line in row_lines
+        ],
+        "document": paper or {"printed": f"Bảng điểm tự chấm, tệp {file}"},
+        "on": _stated_day(check, rows),
+    }
 
 
 def _check_same_card(check: LoadCheck, card: Scorecard, rows: Sequence[FileRow], on: date) -> None:
