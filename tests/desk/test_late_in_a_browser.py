@@ -70,7 +70,9 @@ def test_late_papers_go_in_at_their_own_days(open_page, office):
     for cited in ("source", "documents.0"):
         page.fill(f"[id='{cited}.printed']", "Thông báo số 5/TB-CTĐ ngày 05/12/2024")
     follow(page, ".bar button[value=check]")
-    follow(page, "button:has-text('Ghi vào đúng ngày')")
+    assert "điểm của ngày 05/12/2024" in page.inner_text("main")
+    page.get_by_label("từ 370,00 thành 369").check()
+    follow(page, "button:text-is('Tiếp tục')")
     record(page)
     assert [clerk.points(december(day))[A, "I.1"] for day in (4, 5, 8)] == [370, 369, 367]
 
@@ -81,7 +83,6 @@ def test_late_papers_go_in_at_their_own_days(open_page, office):
     page.set_input_files("#dropped", file)
     follow(page, "button:text-is('Nhận tệp')")
     follow(page, "main a:has-text('ra-soat.csv')")
-    assert page.get_by_label("Vào đúng ngày 06/12/2024").is_checked()
     follow(page, "button:has-text('Đưa vào phiếu')")
     assert "Sổ sẽ giữ điểm đã thống nhất" in page.inner_text("main")
     follow(page, "button:text-is('Đổi theo văn bản này')")

@@ -30,17 +30,16 @@ def test_a_report_asks_for_its_paper_and_a_decision_awaits_no_agreement(office, 
     assert "Điểm sau quyết định" in form.main.text
 
 
-def test_a_verification_is_asked_about_if_its_total_was_decided_later(office):
+def test_a_verification_before_a_decision_of_a_later_day_has_the_total_of_its_own_day(office):
     office.agreed(A)
     decided = office.put(
         "scorecard.determine", COUNCIL, date(2024, 12, 24), document=PAPER, reason="Đã xem",
         lines=[{"criterion": "I.3", "points": "73", "seen": "75"}], **office.of(A),
     ).events[0]  # fmt: skip
-    verified = office.put("scorecard.verify", COUNCIL, date(2024, 12, 24), **office.of(A)).events[0]
-    early = verified.model_copy(update={"on": date(2024, 12, 23)})
-    assert decided.position in {
-        r.position for r in later_dated_predecessors(office.stand.ledger, [early])
-    }
+    verified = office.put(
+        "scorecard.verify", COUNCIL, date(2024, 12, 23), document=PAPER, **office.of(A)
+    ).events[0]
+    assert verified.facts.total == decided.facts.total + 2
     assert not later_dated_predecessors(office.stand.ledger, [verified])
 
 

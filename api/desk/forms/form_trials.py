@@ -96,6 +96,11 @@ class FormTrial(NamedTuple):
     """The effective date and its source; None if there are faults, and for a correction."""
 
     @property
+    def is_late(self) -> bool:
+        """Return whether the command is inserted before events of later days."""
+        return bool(self.rehearsal and any(event.inserted_at for event in self.rehearsal.events))
+
+    @property
     def has_questions(self) -> bool:
         """Return whether the author must first decide about concurrent changes."""
         return bool(self.moved_figures or self.clashes)
@@ -122,12 +127,16 @@ def try_form(ledger: Ledger, form: Form, uploads: Sequence[Upload] = ()) -> Form
     ]
     if moved_figures:  # preview what would happen if the author goes on
         attempt = _attempt(ledger, form, with_figures_accepted(inputs, moved_figures), uploads)
-    # A correction, or a late entry inserted before later events, goes by the points at its own
-    # place in the history. Its author is not asked to confirm them.
-    is_late = attempt.rehearsal and any(event.inserted_at for event in attempt.rehearsal.events)
-    if is_correction(inputs) or is_late:
-        inputs = [*with_figures_accepted(inputs, moved_figures)]
-        moved_figures = []
+    # A correction, or a late entry, goes by the points at its own place in the history. The author
+    # of a late entry confirms them only beside typed points, which may be worked out from today's.
+    if is_correction(inputs) or FormTrial(inputs, attempt.body, attempt.rehearsal).is_late:
+        to_confirm = [
+            figure
+            for figure in moved_figures
+            if not is_correction(inputs) and FormInput(inputs).value(f"{figure.row}points")
+        ]
+        inputs = [*with_figures_accepted(inputs, [f for f in moved_figures if f not in to_confirm])]
+        moved_figures = to_confirm
     form_data = FormInput(with_files(inputs, uploads))  # a row may have a file and nothing else
     attempt_faults = _attribute_to_day(
         ledger, form, with_figures_accepted(inputs, moved_figures), uploads, attempt
@@ -249,9 +258,9 @@ def whole_body(ledger: Ledger, form: Form, inputs: Typed, uploads: Sequence[Uplo
             body = body.model_copy(update={DAY: day})
     ledger_then = wrong.ledger_before if wrong else ledger
     if has_reprimand_checkboxes(FormInput(inputs)):
-        return with_default_reprimand_amounts(
-            body, Choices(ledger_then, form.by, ACTIONS[form.act], form.place)
-        )
+        choices = Choices(ledger_then, form.by, ACTIONS[form.act], form.place)
+        day = None if wrong else dict(body)[DAY]
+        return with_default_reprimand_amounts(body, choices.on_day(day))
     return _with_blank_criteria(ledger_then, form, body)
 
 

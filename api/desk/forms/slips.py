@@ -39,6 +39,7 @@ from ledger.desk.drafts import ownership, shared
 from ledger.desk.drafts.forms import Form
 from ledger.desk.drafts.uploads import list_uploads
 from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.draft_day import form_day
 from ledger.desk.forms.effective_dates import earliest_missed_deadline
 from ledger.desk.forms.fields import draw_fields, faults_outside_fields, fields_with_faults
 from ledger.desk.forms.form_fields import FormField, FormInput
@@ -269,7 +270,7 @@ def _generated_page(
     # If all rows are about one unit or criterion, it becomes part of the form's subject.
     row_subjects = single_subjects(action, form_data)
     full_place = {**on_behalf_place(dict(form.typed)), **form.place, **row_subjects}
-    choices = Choices(ledger, hat.actor, action, full_place)
+    choices = Choices(ledger, hat.actor, action, full_place).on_day(form_day(form))
     fields = without_needless_fields(
         draw_fields(action.body, form_data, choices=choices), row_subjects, choices
     )
@@ -278,7 +279,7 @@ def _generated_page(
     fields = with_row_codes_folded(ledger, form.act, fields, form_data)
     fields = _with_calendar_urls(request, form, fields)
     subject_labels = choose_place(
-        ledger, hat.actor, action, {**form.place, **row_subjects}
+        choices.ledger, hat.actor, action, {**form.place, **row_subjects}
     ).chosen_labels
     batch = batch_label(form.place.get("batch", ""))
     month = dict(form.typed).get("month")

@@ -35,6 +35,7 @@ from ledger.aggregates.scorecard import CardStage
 from ledger.desk.drafts import reissues
 from ledger.desk.drafts.forms import Form, Typed, kept_until
 from ledger.desk.forms.choices import Choices
+from ledger.desk.forms.draft_day import form_day
 from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormInput
 from ledger.desk.forms.line_names import RowPrefixes
@@ -84,13 +85,14 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Form
     if choices.is_clerk_only:
         return typing_page(request, ledger, hat, form, form_data)
     season, cluster = form.place["season"], form.place["cluster"]
+    choices = choices.on_day(form_day(form))
     changes = list(_changes(form_data))
     wrong = [change for change in changes if change.faults]
     criterion = request.query_params.get("criterion") or (wrong[0].criterion if wrong else None)
     try:
-        answer = cluster_review(ledger, season, cluster, criterion)
+        answer = cluster_review(choices.ledger, season, cluster, criterion)
     except Unknown:  # the criterion may have left the table; its line can still be dropped
-        answer = cluster_review(ledger, season, cluster)
+        answer = cluster_review(choices.ledger, season, cluster)
     lines = RowPrefixes(
         {(change.unit, change.criterion): change.prefix for change in changes},
         [row.criterion.code for row in answer.rows],

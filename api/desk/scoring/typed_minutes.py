@@ -40,6 +40,7 @@ from ledger.importing.documents.scores.reviews import ACT
 from ledger.importing.documents.scores.typed_table import (
     CITATION_FIELD,
     TYPED_CELLS_KEY,
+    on_cited_day,
     open_cards,
     shown_points_value,
     typed_cards,
@@ -74,12 +75,14 @@ def typing_page(
     stored_table = _stored_table(request, ledger, hat, form)
     if stored_table and not cells:  # the user came back to edit it
         cells = _cells_of(stored_table)
-        _, faults = typed_cards(choices, cells)
+        _, faults = typed_cards(on_cited_day(choices, cells[CITATION_FIELD]), cells)
     refusals = dict.fromkeys(says for messages in form_data.faults.values() for says in messages)
     # Cite the minutes as typed here, or else as the URL, the form or the ledger proposes.
     citation = form_data.value(CITATION_FIELD) or choices.clerk_defaults.get(CITATION_FIELD, "")
     citation = request.query_params.get("document.printed") or citation
     citation = cells.get(CITATION_FIELD, citation)
+    if cells or "document.printed" in request.query_params:
+        choices = on_cited_day(choices, citation)
     return render(
         request, "desk/typed_minutes.html", Page("Rà soát điểm"), status=status,
         hat=hat, names=names_now(ledger), form=form, choices=choices, cards=open_cards(choices),
@@ -117,7 +120,8 @@ def take(
     expect_clerk(hat, "ghi thay cụm, khối")
     form = shared_or_new_form(ledger, hat, ACT, {"season": season, "cluster": cluster})
     cells = {name: value.replace("\0", "").strip() for name, value in sent.typed}
-    cards, faults = typed_cards(Choices(ledger, hat.actor, ACTIONS[ACT], form.place), cells)
+    choices = Choices(ledger, hat.actor, ACTIONS[ACT], form.place)
+    cards, faults = typed_cards(on_cited_day(choices, cells.get(CITATION_FIELD, "")), cells)
     if not (cards or faults):
         faults[_NO_CELL] = "bảng chưa có điểm nào"  # the table has no points yet
     if not cells.get(CITATION_FIELD):

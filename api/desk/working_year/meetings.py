@@ -27,6 +27,7 @@ from ledger.aggregates.meeting import MeetingKind
 from ledger.desk.drafts.forms import SHARED_DAYS, Form, Typed
 from ledger.desk.drafts.rebasing import INITIAL_VALUES
 from ledger.desk.forms.choices import ChoiceGroup, Choices
+from ledger.desk.forms.draft_day import form_day
 from ledger.desk.forms.effective_dates import earliest_missed_deadline
 from ledger.desk.forms.fields import draw_fields
 from ledger.desk.forms.form_fields import PREFILLED_MARKER, FormField, FormInput, walk_fields
@@ -100,10 +101,10 @@ def draw(request: Request, ledger: Ledger, hat: Hat, form: Form, form_data: Form
     """Return the sheet as far as it is filled in, with what is wrong."""
     season, cluster = form.place["season"], form.place["cluster"]
     action, kind = ACTIONS[form.act], KINDS[form.act]
-    answer = cluster_meeting(ledger, season, cluster, kind)
+    choices = Choices(ledger, hat.actor, action, form.place).on_day(form_day(form))
+    answer = cluster_meeting(choices.ledger, season, cluster, kind)
     names = names_in_season(ledger, season, None, None)
     rows = _rows(answer, form_data)
-    choices = Choices(ledger, hat.actor, action, form.place)
     fields = {
         field.name: _adapt_field(field, answer)
         for field in draw_fields(action.body, form_data, choices=choices)

@@ -25,6 +25,8 @@ from typing import Any, NamedTuple
 from ledger.acts.act import Action
 from ledger.acts.awarding.results import ResultValidator
 from ledger.acts.correcting.erasures import APPROVER_RIGHTS
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK
+from ledger.acts.correcting.late_papers import may_be_late
 from ledger.acts.correcting.requests import row_model
 from ledger.acts.offering import IN_SESSION, offer_of
 from ledger.acts.organising.new_codes import person_code
@@ -32,6 +34,7 @@ from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.rights import DELEGATED, Behalf, RightScope
 from ledger.acts.scope import resolve
 from ledger.acts.working_year.calendars import may_revoke
+from ledger.aggregates.award import Award
 from ledger.aggregates.award.terms import Authority
 from ledger.aggregates.body import BodyKind
 from ledger.aggregates.calendar_feed import CalendarAddressIssued, CalendarFeed
@@ -56,7 +59,7 @@ from ledger.desk.forms.known_documents import known_documents
 from ledger.desk.forms.long_lists import under_headings
 from ledger.desk.forms.meetings import meeting_kinds_for
 from ledger.desk.forms.on_behalf import representable_bodies
-from ledger.desk.forms.open_matters import is_matter_offered, units_with_open_matter
+from ledger.desk.forms.open_matters import is_matter_offered, is_past, units_with_open_matter
 from ledger.inspection.signals.override_list import overrides_of_body
 from ledger.inspection.signals.override_wording import describe_override
 from ledger.kernel.actors import Actor, Role
@@ -97,6 +100,7 @@ from ledger.rulebook.unitemised import itemises_question, rest_of
 
 MAX_EVENTS_OFFERED = 200
 """How many events a list offers at most, the latest first."""
+_PASSED = "Đã qua bước này: chỉ ghi văn bản có ngày sớm hơn"
 _QUOTE_LENGTH = 160
 """How many characters of an event's free text its label quotes."""
 
@@ -128,10 +132,20 @@ class Choices(FormContext):
     def __init__(self, ledger: Ledger, actor: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
         super().__init__(ledger, actor, action, place)
+        if self.day:
+            self.current_points_words = f"ngày {viet_day(self.day)} có"
         self._options_by_kinds: dict[tuple[str, ...], tuple[ChoiceGroup, ...]] = {}
         """Cached option lists by kinds, since every row of a long form needs the same ones."""
         self._cards_with_group_points: dict[str, Scorecard | None] = {}
         """Cache by unit: its scorecard if that has points for a whole group of criteria."""
+
+    def on_day(self, day: date | None, units: Collection[str] = ()) -> Choices:
+        """Return the choices for a document of `day` about `units`; see `ledger_on`."""
+        if (ledger := self.ledger_on(day, units)) is self._ledger:
+            return self
+        choices = Choices(ledger, self._actor, self._action, self._place)
+        choices.names_of_units = self.names_of_units
+        return choices
 
     def options(self, *kinds: str) -> tuple[ChoiceGroup, ...]:
         """Return what can be chosen, in groups; none if the ledger has nothing of these kinds."""
@@ -244,17 +258,34 @@ class Choices(FormContext):
         """Filter the options for the path parameter `name` to those ready for the command."""
         if name == "unit":
             fit = self._units_concerned()
-            return (
+            ready = (
                 self.filter_by_stage(groups)
                 if fit is None
                 else _filter_groups(groups, fit.__contains__)
             )
+            ready_units = {unit for group in ready for unit in group.names}
+            passed = {
+                unit: unit_name
+                for group in groups
+                for unit, unit_name in group.names.items()
+                if unit not in ready_units and self._takes_late_document(unit)
+            }
+            return (*ready, ChoiceGroup(_PASSED, passed)) if passed else ready
         if name not in STREAMS and name not in WITHIN_UNIT:
             return tuple(groups)
         ledger, act = self._ledger, self._action.name
         return _filter_groups(
             groups, lambda code: is_matter_offered(ledger, act, {**self._place, name: code})
         )
+
+    def _takes_late_document(self, unit: str) -> bool:
+        """Return whether a unit is past this step, and the role may still record it at its day."""
+        if self._actor.role not in ABOVE_THE_LOCK or not may_be_late(self._action):
+            return False
+        if self._action.offer.levels is Award.is_open:
+            award = self._awards.get(unit)
+            return award is not None and any(map(award.is_granted, award.decisions))
+        return bool(self.stages) and is_past(self._stages.get(unit, "EMPTY"), self.stages)
 
     def _units_concerned(self) -> Container[str] | None:
         """Return the units with an award or case for the command to act on; None if any will do."""

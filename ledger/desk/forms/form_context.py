@@ -21,7 +21,11 @@ from functools import cached_property
 from typing import NamedTuple
 
 from ledger.acts.act import Action
+from ledger.acts.correcting.late_papers import may_be_late
+from ledger.acts.correcting.past_of_day import PastOfDay
+from ledger.acts.correcting.replaying import waits_for_its_day
 from ledger.acts.custom_regulations import needless_fields, rights_among, scopes_of, stages_in
+from ledger.acts.days import is_later
 from ledger.acts.lookups import BEGINNINGS
 from ledger.acts.policy import LEADS, TABLE
 from ledger.acts.proxy_entry import DOCUMENT_FIELDS, rights_open_to_proxy
@@ -128,6 +132,8 @@ class FormContext:
     def __init__(self, ledger: Ledger, actor: Actor, action: Action, place: Names) -> None:
         """Take the place as far as it is known: season, cluster, unit and so on, by code."""
         self._ledger = ledger
+        self.day = ledger.journal.day if isinstance(ledger.journal, PastOfDay) else None
+        """The earlier day as of which the ledger is shown; None for today."""
         self._actor = actor
         self._action = action
         self._place = {name: code for name, code in place.items() if code}
@@ -139,6 +145,25 @@ class FormContext:
     def ledger(self) -> Ledger:
         """The ledger that is asked."""
         return self._ledger
+
+    def ledger_on(self, day: date | None, units: Collection[str] = ()) -> Ledger:
+        """Return the ledger as a command of `day` sees it, if `units` have later events.
+
+        The units are those of the place by default. Without such events, this is today's ledger.
+        """
+        if not (day and may_be_late(self._action)):
+            return self._ledger
+        units = units or ([self.one_unit] if self.one_unit else self.names_of_units)
+        streams = (Scorecard.stream_id(self.season, unit) for unit in units)
+        events = [event for history in self._histories(*streams) for event in standing(history)]
+        events += (
+            event
+            for batch in self._ledger.states(ReprimandBatch, self.season).values()
+            for event in batch.past
+            if waits_for_its_day(event, day) and not {*units}.isdisjoint(event.facts.concerns())
+        )
+        has_later = any(is_later(event, day) for event in events)
+        return PastOfDay(self._ledger, day).ledger if has_later else self._ledger
 
     def is_stage_allowed(self, unit: str) -> bool:
         """Return whether a unit's scorecard is at one of `stages`; False if there are none."""
@@ -239,6 +264,9 @@ class FormContext:
     @cached_property
     def _stages(self) -> dict[str, str]:
         """Return the stage of each scorecard of the season, by unit."""
+        if self.day:  # The read model has today's.
+            cards = self._ledger.states(Scorecard, self.season)
+            return {unit: card.stage.value for unit, card in cards.items()}
         query = "select unit, stage from reading.score where season = %s"
         return dict(self._ledger.rows(query, (self.season,)))
 

@@ -6,14 +6,18 @@ A draft is a form that was filled in but not recorded. `ACTIONS` maps a command'
 declaration, whose `offer` holds the conditions under which forms offer it.
 """
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.errors import ABOVE_THE_LOCK
+from ledger.acts.correcting.late_papers import may_be_late
+from ledger.acts.correcting.past_of_day import PastOfDay
 from ledger.acts.guard import MATTERS, is_open, matter_allows, matter_at
 from ledger.aggregates.award import Award
 from ledger.aggregates.meeting import Meeting
 from ledger.aggregates.scorecard import CardStage, Scorecard
 from ledger.desk.drafts.forms import Form
+from ledger.desk.forms.draft_day import form_day
 from ledger.desk.forms.form_context import STREAMS
 from ledger.desk.forms.meetings import can_name_meeting
 from ledger.ledger import Ledger
@@ -36,11 +40,18 @@ def is_matter_offered(ledger: Ledger, act: str, place: Mapping[str, str]) -> boo
     )
 
 
+def is_past(stage: str, stages: Collection[str]) -> bool:
+    """Return whether a scorecard at `stage` has left all of `stages` behind."""
+    return {*stages}.isdisjoint(_STAGES[_STAGES.index(CardStage(stage)) :])
+
+
 def is_draft_obsolete(ledger: Ledger, form: Form) -> bool:
     """Return whether a draft's subject was decided, so that it can no longer be recorded."""
     place, action = form.place, ACTIONS.get(form.act)
     if action is None or not all(place.get(name) for name in action.parameters):
         return False  # an unknown command, or a draft that has no subject yet
+    if form.by.role in ABOVE_THE_LOCK and may_be_late(action) and (day := form_day(form)):
+        ledger = PastOfDay(ledger, day).ledger  # It can still be recorded at its day.
     if action.offer.levels is Award.is_open:  # the command needs an award that is not granted yet
         award = ledger.state(Award, place["season"], place["unit"])
         return award.is_granted(dict(form.typed).get("level", ""))
@@ -48,8 +59,7 @@ def is_draft_obsolete(ledger: Ledger, form: Form) -> bool:
         return not is_open(ledger, form.act, place)
     if action.stages and "unit" in place:
         card = ledger.state(Scorecard, place["season"], place["unit"])
-        remaining_stages = _STAGES[_STAGES.index(card.stage) :]
-        return {*action.stages}.isdisjoint(remaining_stages)
+        return is_past(card.stage, action.stages)
     matter = matter_at(ledger, action, place)
     if not matter:
         return False

@@ -18,13 +18,13 @@ document. The preview shows `form.read` (summary), `form.doubts` (warnings) and 
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
+from datetime import date
 from decimal import Decimal
 from functools import partial
 from itertools import count
 from urllib.parse import urlencode
 
 from ledger.acts.act import ACTIONS
-from ledger.acts.correcting.past_of_day import PastOfDay, stream_at_day
 from ledger.acts.correcting.requests import RequestValues
 from ledger.aggregates.scorecard import OPEN_FOR_UNIT, CardStage, Scorecard, SelfScoreSubmitted
 from ledger.aggregates.scorecard.stages import LOCKED_STAGES, RECOMPUTABLE_STAGES, Layer
@@ -64,7 +64,7 @@ from ledger.importing.documents.scores.cards import (
 from ledger.importing.documents.scores.deductions import Deductions, NotedCell
 from ledger.importing.documents.scores.group_lines import PaperLines, paper_lines
 from ledger.importing.documents.scores.totals import NO_REASON, TotalsTable, prose_totals
-from ledger.importing.documents.scores.typed_table import CITATION_FIELD, typed_cards
+from ledger.importing.documents.scores.typed_table import CITATION_FIELD, on_cited_day, typed_cards
 from ledger.importing.matching import Values
 from ledger.kernel import patterns as re
 from ledger.kernel.actors import Role
@@ -110,7 +110,7 @@ _UNIT_FIELD = re.compile(r"table\.\d+\.unit")
 _ATTENDANCE_FIELD = re.compile(rf"table\.\d+\.(?:at_|attendance|chaired|unit$|{PREFILLED_MARKER}$)")
 _MINUTES_FIELD = re.compile(
     r"table\.\d+\.(?:at_|attendance|chaired|agreed|unsettled|dissents|nominated|points_before)"
-    r"|(?:late|keep_agreed)$"
+    r"|keep_agreed$"
 )
 """Matches the fields that only minutes fill. Values left by an earlier file are discarded."""
 
@@ -141,7 +141,8 @@ def fill(
         paper = review.kind_of_paper()
         meeting = review.meeting(paper)
         done_units = review.compare_with_entries(plan, cards, self_scores, totals, paper, meeting)
-    choices = review.choices_for_document_date(plan, units - done_units, paper) if plan else choices
+    if plan and (new_units := units - done_units):
+        choices = review.go_to_day(plan.day, new_units)
     if is_bare:
         cards |= _cards_from_ledger(choices)  # the paper's day may have other points
         form.read.append("biên bản không có bảng điểm; các điểm dưới đây lấy theo sổ")
@@ -175,7 +176,7 @@ def _read_points(
     if is_bare:
         return _cards_from_ledger(choices), {}
     if cells:
-        return typed_cards(choices, cells)[0], {}
+        return typed_cards(on_cited_day(choices, cells[CITATION_FIELD]), cells)[0], {}
     if cells is None and not prose_totals(table, choices):
         return _read_layers(table, choices)
     return {}, {}
@@ -363,23 +364,9 @@ class _ReviewFormBuilder:
                 done_units.add(unit)
         return done_units
 
-    def choices_for_document_date(
-        self, plan: FilePlan, units: Collection[str], paper: str
-    ) -> Choices:
-        """Return the ledger view to continue with: as of the document's date, if it is late.
-
-        It is late if some scorecards have events with later dates.
-        """
-        day = plan.day
-        cards = map(self._choices.card_of, units)
-        later = [r for card in cards if day for r in stream_at_day(card.past, day).later]
-        if self._locks_scores(paper) and any(r.facts.nature == "FACT" for r in later):
-            return self._choices  # the cluster could not have taken those steps after its lock
-        if day and later:
-            self._choices = Choices(
-                PastOfDay(plan.ledger, day).ledger, plan.uploader, ACTIONS[ACT], plan.place
-            )
-            self._totals.choices = self._choices
+    def go_to_day(self, day: date | None, units: Collection[str]) -> Choices:
+        """Continue with the scorecards of `units` as they were on the document's day."""
+        self._choices = self._totals.choices = self._choices.on_day(day, units)
         return self._choices
 
     def _reader_in(self, plan: FilePlan, ledger: Ledger) -> _ReviewFormBuilder:

@@ -11,7 +11,7 @@ from ledger.aggregates.scorecard import OPEN_FOR_UNIT
 from ledger.aggregates.scorecard.stages import RECOMPUTABLE_STAGES
 from ledger.desk.forms.choices import Choices
 from ledger.importing.documents.scores.cards import FileScorecard, line_of
-from ledger.kernel.values import viet
+from ledger.kernel.values import printed_day, viet
 from ledger.rulebook.leaf import Leaf
 from ledger.rulebook.total_line import TOTAL_LINE
 from ledger.rulebook.unitemised import group_of_rest
@@ -23,6 +23,11 @@ TYPED_CELLS_KEY = "_cells"
 CITATION_FIELD = "source.printed"
 SHOWN_POINTS_FIELD = "shown"
 """The field that lists the points shown when the page was rendered, as `unit/criterion=points`."""
+
+
+def on_cited_day(choices: Choices, citation: str) -> Choices:
+    """Return the choices as of the day of the document that a table is typed from."""
+    return choices.on_day(printed_day(citation))
 
 
 def open_cards(choices: Choices) -> dict[str, Mapping[str, Leaf]]:
@@ -66,7 +71,8 @@ def typed_cards(
     """Return the scorecards of the units with typed points, and the errors by cell name.
 
     A points cell is named `unit/criterion`, and a unit's reason `unit/`. Points left as shown are
-    an error if the ledger has changed them since, because they would undo that change.
+    an error if the ledger has changed them since, or had others on the document's day, because
+    they would be recorded as a change.
     """
     cards, faults = dict[str, FileScorecard](), {}
     shown_cells = set(cells.get(SHOWN_POINTS_FIELD, "").split())
@@ -94,7 +100,8 @@ def typed_cards(
             if would_overwrite and f"{cell}={viet(figure)}" in shown_cells:
                 # "The ledger has just changed to …; check against the document."
                 current = viet(ledger_points[code])
-                faults[cell] = f"sổ vừa đổi thành {current}; hãy xem lại theo văn bản"
+                has = choices.current_points_words if choices.day else "sổ vừa đổi thành"
+                faults[cell] = f"{has} {current}; hãy xem lại theo văn bản"
             card = cards.setdefault(unit, FileScorecard(criteria, is_from_ledger=True))
             card.lines[code] = line_of(figure, reason)
             card.is_stopped |= cell in faults

@@ -14,6 +14,7 @@ file with earlier imports of its document. The preview shows `form.read` (summar
 from collections.abc import Collection, Mapping
 from copy import deepcopy
 from dataclasses import replace
+from datetime import date
 from decimal import Decimal
 from functools import cached_property, partial
 
@@ -128,6 +129,7 @@ def fill(
     form, file_units = verification.form, {*cards, *totals}
     corrections_come_first = plan and plan.has_more_to_record
     if file_units and not corrections_come_first:
+        choices = verification.go_to_day(plan.day, file_units) if plan else choices
         for unit in names:
             if unit in cards:
                 verification.take(unit, cards[unit], cluster_cards.get(unit))
@@ -269,6 +271,11 @@ class _VerificationFormBuilder:
         if (body := self._ask("noi-tham-dinh", "Nơi đã đổi điểm", options)) != NO:
             self.fields.append(("on_behalf_of", body))
         return body != NO
+
+    def go_to_day(self, day: date | None, units: Collection[str]) -> Choices:
+        """Continue with the scorecards of `units` as they were on the document's day."""
+        self._choices = self.totals.choices = self._choices.on_day(day, units)
+        return self._choices
 
     def take_total(self, unit: str, totals: Mapping[str | None, Decimal]) -> None:
         """Take a unit's total, and what else the paper states of it; the other lines stay."""
