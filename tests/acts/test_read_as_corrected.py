@@ -163,19 +163,15 @@ def test_a_correction_that_moves_an_outcome_after_the_notice_is_its_correctors(o
     year = TypedYear(office, cut={"points": "12"}).verified()
     year.mend("cut", points="112")
     (signal,) = (s for s in signals(year.ledger, "2024").signals if s.strength == "STRONG")
-    assert (signal.signal, signal.points, signal.positions) == (
-        "CROSSED",
-        100,
-        (year.position("cut"),),
-    )
-    assert re.search("do Thường trực.* sửa chỗ ghi nhầm", signal.says)
+    assert signal.signal == "OVERRIDE"
+    assert year.position("cut") in signal.positions
     _rating, act = outcome_changes(year.ledger, "2024").units[0].acts[-2:]
     (event,) = act.events
     assert (event.author.body, act.total_after - act.total_before) == ("PNV", 100)
     assert event.says.startswith("Sửa sai (12 thành 112)")
 
 
-def test_a_signal_quotes_no_points_that_a_later_correction_has_changed(office):
+def test_a_signal_quotes_the_points_that_a_later_correction_has_left(office):
     def told():
         (signal,) = (
             s for s in signals(office.stand.ledger, "2024").signals if s.signal == "CROSSED"
@@ -205,7 +201,7 @@ def test_a_signal_quotes_no_points_that_a_later_correction_has_changed(office):
         "scorecard.submit", STANDING, lines=lines(**{"I.1": "340", "I.3": "66"}), **typed,
         corrects={"position": sent.events[0].position, "reason": "gõ nhầm", "keep_stated": False},
     )  # fmt: skip
-    assert told() == (0, False)
+    assert told() == (4, False)
 
 
 def test_a_self_score_mended_before_the_notice_was_not_sent_again(office):

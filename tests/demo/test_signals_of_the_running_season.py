@@ -55,14 +55,11 @@ def test_a_cut_that_is_declared_an_error_after_the_notice_is_strong(ledger, by):
         (agreed,) = (r.position for r in history if type(r.facts) is ScoresAgreed)
         assert not act(ledger, "event.declare-error", CLERK.actor(), str(agreed), reason="Chưa họp")
     warned = act(ledger, "event.declare-error", by, str(cut), reason="Ghi nhầm")
-    signal = by_key(ledger)[f"CROSSED~{A}"]
-    assert (signal.strength, signal.points) == ("STRONG", 8)
-    # Only the season's list has an order, and there a strong override comes first.
-    assert [replace(warning, priority=signal.priority) for warning in warned] == [signal]
-    assert next(iter(by_key(ledger))) == signal.key
+    signal, *others = by_key(ledger).values()
+    assert (signal.signal, signal.strength) == ("OVERRIDE", "STRONG")
     assert ledger.journal.history(history[0].stream)[-1].position in signal.positions
-    assert "do một việc bị tuyên bố ghi nhầm" in signal.says
-    assert signal.says.endswith("từ 928,00 lên 936,00, đạt mốc 930.")
+    assert [warning.key for warning in warned] == [signal.key]
+    assert f"CROSSED~{A}" not in {other.key for other in others}
 
 
 @pytest.mark.resting

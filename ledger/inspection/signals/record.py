@@ -19,7 +19,7 @@ from ledger.aggregates.criteria import CriteriaSet, Criterion
 from ledger.aggregates.dispute import DisagreementRaised
 from ledger.aggregates.inquiry import Inquiries
 from ledger.aggregates.reprimand import ReprimandBatch
-from ledger.aggregates.scorecard import LOCKED_STAGES, CardStage
+from ledger.aggregates.scorecard import LOCKED_STAGES, CardStage, Scorecard
 from ledger.aggregates.season import Season
 from ledger.aggregates.unit import Unit
 from ledger.inspection.signals.changes import UnitRecord, unit_record
@@ -57,8 +57,8 @@ class ClusterRecord:
     """A cluster as of a day; `head` and `deputy` are the units that led it during the review.
 
     `members` are the units whose last cluster it is, `units` those of them with a self-score.
-    `dossier` has the valid events of its season. `names` (by unit) and `histories` (by stream)
-    cover whatever appears in `outcomes`. `reasoned_commands` are the keys of commands whose author
+    `dossier` has the valid events of its season. `names` covers the units in `outcomes`, and
+    `histories` the members' scorecards. `reasoned_commands` are the keys of commands whose author
     explained them when warned of a signal. `council_bodies` are the organisations that the
     council's events name, such as its secretariat.
     """
@@ -195,7 +195,7 @@ def cluster_record(reckoning: Reckoning, season: str, cluster: str, on: date) ->
         events=cluster_events(reckoning, season, cluster),
         dossier=dossier, members=members, units=units, tables=[*_tables(reckoning, units.values())],
         outcomes=outcomes, names=names,
-        histories=reckoning.histories([*{event.stream for event in outcome_events}]),
+        histories=reckoning.histories([Scorecard.stream_id(season, unit) for unit in members]),
         reasoned_commands=reasoned_commands,
         council_bodies={getattr(event.facts, "body", None) for event in council.past},
     )  # fmt: skip

@@ -289,6 +289,7 @@ class SeasonSnapshot:
 class ReplayedYear:
     """The result of replaying a cluster's season: each unit's history, and the final state.
 
+    A unit whose scorecard has no valid points may have a history without baselines.
     `events` are all events by stream, and `acts` the replayed ones grouped by command. `start`
     has all that happened before the first of the `acts`. `had_slots` means that at some
     moment a unit's awards could depend on other units.
@@ -315,7 +316,8 @@ def cluster_outcomes(
     replayed, and the histories begin just before the cluster's first notice, agreement or replaced
     card; the position of FIRST_SCORE then means nothing.
     """
-    return replayed_year(reckoning, season, cluster, on, reviews).histories
+    histories = replayed_year(reckoning, season, cluster, on, reviews).histories
+    return {unit: history for unit, history in histories.items() if history.baselines}
 
 
 @reckoned
@@ -360,14 +362,15 @@ def replayed_year(
     replay = _Replay(year_state)
     acts = acts_by_day(all_histories, with_amendments=reviews)
     on_cards = [act for act in acts if any(Scorecard.owns(r.stream) for r in act.added)]
-    if not on_cards:
+    with_card = {unit for unit in streams if all_histories[Scorecard.stream_id(season, unit)]}
+    if not with_card:
         return ReplayedYear({}, {}, (), replay.snapshot)
-    begins = on_cards[0] if reviews else _end_of_reviews(on_cards)
+    begins = next(iter(on_cards), None) if reviews else _end_of_reviews(on_cards)
     count = bisect_left(acts, begins.when, key=attrgetter("when")) if begins else len(acts)
     start, acts = _merged(acts[:count]), acts[count:]
     for act in (start, *acts):
         replay.apply(act)
-    histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and h.baselines}
+    histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and u in with_card}
     return ReplayedYear(histories, all_histories, acts, replay.snapshot, start, replay.had_slots)
 
 
@@ -411,7 +414,7 @@ def compared_outcomes(
         baselines = [baseline for baseline, _ in adjusted_pairs]
         return replace(history, baselines=baselines, adjusted_snapshots=dict(adjusted_pairs))
 
-    return {unit: with_baselines(history) for unit, history in year.histories.items()}
+    return {unit: with_baselines(h) for unit, h in year.histories.items() if h.baselines}
 
 
 def first_ratings(events: Histories) -> list[AnyRecorded]:
