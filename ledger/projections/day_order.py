@@ -13,6 +13,7 @@ from operator import attrgetter
 
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.inversions import day_on_paper
+from ledger.projections.versions import first_position
 
 DayKey = tuple[date, int, int]
 
@@ -25,7 +26,9 @@ def given_day(event: AnyRecorded) -> date | None:
 def is_before(event: AnyRecorded, other: AnyRecorded) -> bool:
     """Return whether `event` happened before `other`."""
     day, other_day = given_day(event), given_day(other)
-    return day < other_day if day and other_day and day != other_day else event.order < other.order
+    if not (day and other_day) or (day == other_day and event.stream == other.stream):
+        return event.order < other.order
+    return (day, *_as_typed(event)) < (other_day, *_as_typed(other))
 
 
 def day_keys(events: Iterable[AnyRecorded]) -> dict[int, DayKey]:
@@ -53,7 +56,20 @@ def day_keys(events: Iterable[AnyRecorded]) -> dict[int, DayKey]:
         previous_days[event.stream] = max(
             days[event.position], previous_days.get(event.stream, date.min)
         )
-    return {event.position: (days[event.position], *event.order) for event in as_recorded}
+    keys: dict[int, DayKey] = {}
+    next_keys: dict[str, DayKey] = {}
+    for event in reversed(as_recorded):  # Within a day, each stream keeps its stored order.
+        day, next_key = days[event.position], next_keys.get(event.stream)
+        key = (day, *_as_typed(event))
+        if next_key and next_key[0] == day and next_key < key:
+            key = (day, *event.order)
+        keys[event.position] = next_keys[event.stream] = key
+    return keys
+
+
+def _as_typed(event: AnyRecorded) -> tuple[int, int]:
+    """Return what breaks a tie within a day: an inserted event counts where it was typed."""
+    return (first_position(event), event.position) if event.inserted_at else event.order
 
 
 def in_day_order(events: Iterable[AnyRecorded]) -> list[AnyRecorded]:

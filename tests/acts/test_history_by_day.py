@@ -90,3 +90,14 @@ def test_a_typo_that_the_head_corrects_at_once_crosses_nothing(office):
     corrects = {"position": typo.events[0].position, "reason": "gõ nhầm"}
     office.put("scorecard.adjust", HEAD, december(19), points="369", corrects=corrects, **cut)
     assert "CROSSED" not in reported(clerk.ledger)
+
+
+def test_an_inserted_document_follows_what_was_typed_before_it_for_the_same_day(office):
+    clerk = Clerk(office, [REVIEW, EARLY_CUT])
+    clerk.type(REVIEW)
+    notify(office)
+    forward(office, "2024-11", paper("VB1", "1", units=[A]), on=EARLY_CUT.day)
+    clerk.type(EARLY_CUT)
+    entries = history(clerk.ledger, "2024", A).entries
+    kinds = [entry.stream.partition("/")[0] for entry in entries if entry.on == EARLY_CUT.day]
+    assert kinds[:2] == ["reprimand", "scorecard"]

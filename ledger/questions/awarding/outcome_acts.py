@@ -158,12 +158,12 @@ def _replay_keys(
     keys = day_keys([*events, *declarations])
     scored_on: dict[str, date] = {}
     for event in sorted(events, key=attrgetter("order")):
-        day, *_ = keys[event.position]
+        day, typed_at, position = keys[event.position]
         if type(event.facts) is SeasonOpened:
             day = date.min
         elif type(event.facts) is SelfScoreSubmitted:
             scored_on[event.stream] = day
-        keys[event.position] = (max(day, scored_on.get(event.stream, day)), *event.order)
+        keys[event.position] = (max(day, scored_on.get(event.stream, day)), typed_at, position)
     return keys
 
 
