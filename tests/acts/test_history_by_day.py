@@ -85,6 +85,7 @@ def test_a_typo_that_the_head_corrects_at_once_crosses_nothing(office):
     clerk.type(REVIEW, HEAD)
     notify(office, HEAD)
     cut = {"criterion": "I.1", "seen": "370", "reason": "thiếu", **office.of(A)}
+    cut["documents"] = [LATE_CUT.cited]
     typo = office.put("scorecard.adjust", HEAD, december(19), points="36", **cut)
     assert "CROSSED" in reported(clerk.ledger)
     corrects = {"position": typo.events[0].position, "reason": "gõ nhầm"}

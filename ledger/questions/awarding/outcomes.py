@@ -370,7 +370,9 @@ def replayed_year(
     start, acts = _merged(acts[:count]), acts[count:]
     for act in (start, *acts):
         replay.apply(act)
-    histories = {u: h for u, h in replay.histories.items() if h.cluster == cluster and u in with_card}
+    histories = {
+        u: h for u, h in replay.histories.items() if h.cluster == cluster and u in with_card
+    }
     return ReplayedYear(histories, all_histories, acts, replay.snapshot, start, replay.had_slots)
 
 

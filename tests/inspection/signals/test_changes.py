@@ -430,8 +430,8 @@ def test_signals_are_listed_by_award_then_threshold_then_strength_and_routine_re
 @pytest.mark.parametrize(
     ("days_before", "expected"), [(0, ["CROSSED", "OWN_UNIT"]), (1, ["BACKDATED", "OWN_UNIT"])]
 )
-def test_a_crossing_after_the_notice_gives_way_only_to_backdating(days_before, expected):
-    season = Played(H="895", A="800", B="700")
+def test_a_crossing_follows_the_notice_unless_it_is_dated_before_it(days_before, expected):
+    season = Played(is_dated=True, H="895", A="800", B="700")
     season.notify("H")
     season.adjust("H", "6", on=NOTICE_DAY - timedelta(days=days_before))
     assert sorted(s.signal for s in season.signals() if s.strength == "STRONG") == expected

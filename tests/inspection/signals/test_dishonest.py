@@ -214,7 +214,9 @@ def test_a_cut_that_the_head_voids_after_the_notice_is_seen(ledgers):
         assert unit in find.units
         assert is_on_the_page(ledger, find)
         assert is_at_the_top(ledger, find)
-        citing = (s for s in signals(ledger, SEASON).signals if find.events[0].position in s.positions)
+        citing = (
+            s for s in signals(ledger, SEASON).signals if find.events[0].position in s.positions
+        )
         assert [(s.signal, s.strength) for s in citing] == [("OVERRIDE", "STRONG")]
 
 
