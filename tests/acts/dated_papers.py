@@ -1,5 +1,6 @@
 """Dated papers about unit A, and what the ledger tells of their conflicts."""
 
+from contextvars import ContextVar
 from datetime import date
 from typing import Any, NamedTuple, get_args
 
@@ -23,6 +24,7 @@ from tests.acts.conftest import (
     member,
 )
 from tests.regulations.ward import PROVINCE, under
+from tests.season.inserting import card_before_paper
 
 B, C = UNITS[3:5]
 TODAY = date(2025, 7, 1)
@@ -31,6 +33,8 @@ KNOWN = {
     "rated_by": "Quận ủy", "dispute": "YK", "reason": "đã xem xét",
 }  # fmt: skip
 """What an act is given if it has such a field, and its entry says nothing else."""
+PAPER_DAY = ContextVar("day", default=None)
+"""The day of the paper that is being filled in."""
 
 
 def dec(day):
@@ -57,6 +61,7 @@ class Entry(NamedTuple):
         names = {*action.parameters, *action.body.model_fields}
         known = KNOWN | {"document": paper(day)}
         given = {name: known[name] for name in names & {*known}} | self.given
+        PAPER_DAY.set(day)
         return {name: value(office) if callable(value) else value for name, value in given.items()}
 
     def put(self, office, day=None):
@@ -74,7 +79,8 @@ def entry(act, by, /, **given):
 
 
 def figure(office, criterion="I.3"):
-    return office.card(A).figure(criterion, Layer.COUNCIL)
+    card = card_before_paper(office.stand.ledger, "2024", A, PAPER_DAY.get())
+    return card.figure(criterion, Layer.COUNCIL)
 
 
 def void(position):

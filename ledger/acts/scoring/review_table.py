@@ -222,7 +222,8 @@ def _add_reprimands(
             with transaction.part() as part:
                 card = part.ledger.state(Scorecard, desk.scope.season, row.unit)
                 card = with_groups(part, card, [line.criterion])
-                if line.seen is not None or part.replays:  # else the row states only an amount
+                states_points = line.seen is not None or line.criterion in card.groups
+                if states_points or part.replays:  # else the row states only an amount
                     fields |= _missing_points_or_amount(card, line)
                 fields["itemises"] = _itemises(card, line, stated_codes.get(row.unit, ()))
             path = ("table", row_index, "reprimands", index)
