@@ -184,3 +184,25 @@ def test_a_disagreement_that_names_no_fact_means_the_only_one_before_its_day(off
     if not is_late:
         disagree(office, kind="ELIGIBILITY")
     assert row(office).fact_at == receipt.events[0].position
+
+
+def test_a_report_that_is_typed_after_later_cuts_seals_a_file_that_reproduces(office):
+    self_score(office)
+    cut(office, 3, "75", "70")
+    disagree(office)
+    cut(office, 28, "70", "61")
+    escalate(office)
+    assert hearing_file(office.stand.ledger, "2024", "YK").reproduced
+
+
+def test_a_decision_that_is_typed_after_a_later_cut_is_still_told_by_its_own_points(office):
+    self_score(office)
+    cut(office, 3, "75", "70")
+    disagree(office)
+    escalate(office)
+    cut(office, 28, "120", "100", criterion="I.2")
+    decide(office, "70", "73")
+    sheet = hearing_sheet(office.stand.ledger, "2024", "YK")
+    assert (sheet.matter.changed_to, sheet.matter.unapplied, sheet.restated) == (None, None, ())
+    [shift] = sheet.ruling.shifts
+    assert (shift.before.total, shift.after.total) == (Decimal("942.50"), Decimal("945.50"))
