@@ -15,6 +15,7 @@ from ledger.kernel.bilingual import both, join_messages
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import Value
 from ledger.ledger import Ledger
+from ledger.projections.day_order import in_day_order
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
@@ -106,7 +107,7 @@ def complaint(
         counted_on=on,
         clocks=tuple(_clock_view(clock) for clock in running),
         findings=(*late, *lacking),
-        events=tuple(version_view(event, versions) for event in history),
+        events=tuple(version_view(event, versions) for event in in_day_order(history)),
         owed=tuple(debt for debt in debts if debt.complaint == code),
     )
 

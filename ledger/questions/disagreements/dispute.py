@@ -36,6 +36,7 @@ from ledger.kernel.bilingual import join_messages
 from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import DocumentRef, Points, Value
 from ledger.ledger import AsOf, Ledger
+from ledger.projections.day_order import in_day_order
 from ledger.projections.versions import FactVersions
 from ledger.questions.answer import (
     Answer,
@@ -187,7 +188,8 @@ def _rounds(
     ledger: Ledger, reckoning: Reckoning, stream: str, versions: FactVersions
 ) -> tuple[RoundTold, ...]:
     """Split a disagreement's history into rounds at each valid reopening, and describe each."""
-    history = versions.visible_history()
+    as_stored = versions.visible_history()
+    history = in_day_order(as_stored)
     voided_positions = versions.voiders.keys()
     reopenings = [
         index
@@ -198,7 +200,9 @@ def _rounds(
     rounds = []
     for first, end in spans:
         # A later round can void an event of this one, so voidings come from the whole history.
-        state = dispute_by_date(reckoning, Dispute.folded(stream, history[:end], voided_positions))
+        so_far = {event.position for event in history[:end]}
+        events = [event for event in as_stored if event.position in so_far]
+        state = dispute_by_date(reckoning, Dispute.folded(stream, events, voided_positions))
         ballot_flaws = state.ballot.flaws if state.ballot else ()
         flaws = [
             *(flaw_words(flaw, state.ballot) for flaw in ballot_flaws),

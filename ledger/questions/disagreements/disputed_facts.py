@@ -43,8 +43,8 @@ from ledger.ledger import Ledger
 from ledger.projections.criteria import line_of, with_group
 from ledger.projections.day_order import in_day_order, is_before
 from ledger.projections.history import units_of
-from ledger.projections.versions import as_corrected, carried_from
-from ledger.questions.disagreements.figures_by_date import first_position, split_at
+from ledger.projections.versions import as_corrected, carried_from, first_position
+from ledger.questions.disagreements.figures_by_date import split_at
 from ledger.questions.scoring.reprimand_states import ReprimandTold
 from ledger.questions.scoring.reprimands import reprimands_in
 from ledger.rulebook.unitemised import codes_below

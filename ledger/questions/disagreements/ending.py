@@ -24,7 +24,7 @@ from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.reckoning import Reckoning
 from ledger.projections.criteria import with_group
 from ledger.projections.day_order import DayKey, day_keys
-from ledger.questions.disagreements.figures_by_date import card_before, dispute_by_date, split_at
+from ledger.questions.disagreements.figures_by_date import dispute_by_date, split_at
 
 PROCEDURAL_EVENTS = (
     DisagreementSettled, DisagreementWithdrawn, DisagreementEscalated, DisagreementSentBack,
@@ -63,14 +63,13 @@ def ending_of(reckoning: Reckoning, state: Dispute) -> DisputeEnding:
             return DisputeEnding(state.outcome, ending.on, effect.after, effect.before)
     points_before = points = None
     if unit and criterion:
-        present = reckoning.state(Scorecard, state.code(1), unit)
-        if ending:
-            card = card_before(reckoning, present, ending, criterion)
-        else:
-            card = with_group(reckoning, present, criterion)
+        card = reckoning.state(Scorecard, state.code(1), unit)
+        earlier, later = split_at(card.past, ending) if ending else (card.past, [])
+        if later:
+            card = Scorecard.folded(card.stream, earlier)
+        card = with_group(reckoning, card, criterion)
         points_before = points = card.figure(criterion, Layer.COUNCIL)
         if ending and criterion in card.groups:  # a decision on its criteria moves a group too
-            _, later = split_at(present.past, ending)
             card_event = next(
                 (r for r in later if vars(r.facts).get("dispute") == state.stream), None
             )

@@ -26,13 +26,8 @@ from ledger.kernel.events import AnyRecorded, EnteredInError, standing
 from ledger.kernel.values import Points
 from ledger.projections.criteria import with_group
 from ledger.projections.day_order import day_keys
-from ledger.projections.versions import carried_from
+from ledger.projections.versions import carried_from, first_position
 from ledger.questions.answer import EventTold, event_view
-
-
-def first_position(event: AnyRecorded) -> int:
-    """Return the position at which an event was first recorded, before any correction."""
-    return min(event.corrects.replaced if event.corrects else (), default=event.position)
 
 
 def split_at(
@@ -60,10 +55,23 @@ def is_same_command(event: AnyRecorded, other: AnyRecorded) -> bool:
     return command is not None and command == other_command
 
 
-def card_before(reckoning: Reckoning, card: Scorecard, step: AnyRecorded, code: str) -> Scorecard:
-    """Return a scorecard as it stood just before `step`; `code` may be one of its groups."""
-    before, after = split_at(card.past, step)
-    return with_group(reckoning, Scorecard.folded(card.stream, before) if after else card, code)
+def _as_heard(history: Sequence[AnyRecorded], step: AnyRecorded) -> Sequence[AnyRecorded]:
+    """Return the valid events, and those that `step` knew and that were only voided afterwards.
+
+    A head that takes a disputed cut back changes the points, but not what was disputed.
+    """
+    typed_at = first_position(step)
+    voidings = (r for r in history if type(r.facts) is EnteredInError and not r.corrects)
+    ignored = {r.position for r in voidings if r.facts.position < typed_at < r.position}
+    return standing([r for r in history if r.position not in ignored] if ignored else history)
+
+
+def _card_heard(reckoning: Reckoning, unit: str, step: AnyRecorded, code: str) -> Scorecard:
+    """Return the scorecard that a step of a disagreement was about."""
+    stream = Scorecard.stream_id(Dispute.part(step.stream, "season"), unit)
+    [history] = reckoning.histories([stream]).values()
+    before, _ = split_at(_as_heard(history, step), step)
+    return with_group(reckoning, Scorecard.folded(stream, before), code)
 
 
 def dispute_by_date(reckoning: Reckoning, state: Dispute) -> Dispute:
@@ -72,12 +80,9 @@ def dispute_by_date(reckoning: Reckoning, state: Dispute) -> Dispute:
     Its `past` keeps the events as they are stored. Those also count if the scorecard has no
     self-score by then.
     """
-    matter, season = state.matter, state.code(1)
+    matter = state.matter
     if matter and matter.unit and (code := matter.criterion):
-        raising = state.past[0]
-        card = card_before(
-            reckoning, reckoning.state(Scorecard, season, matter.unit), raising, code
-        )
+        card = _card_heard(reckoning, matter.unit, state.past[0], code)
         if card.leaves:
             state = _with_figure(state, card, code)
     if not (state.decision and state.decision.effects):
@@ -107,15 +112,15 @@ def _with_figure(state: Dispute, card: Scorecard, code: str) -> Dispute:
 
 def _effect_by_date(reckoning: Reckoning, decision: AnyRecorded, effect: Effect) -> Effect:
     """Return a decided change with the points that it replaced by date."""
-    stream = Scorecard.stream_id(Dispute.part(decision.stream, "season"), effect.unit)
-    [history] = reckoning.histories([stream]).values()
     code = effect.criterion
-    card = card_before(reckoning, Scorecard.folded(stream, history), decision, code)
+    card = _card_heard(reckoning, effect.unit, decision, code)
     points = card.figure(code, Layer.COUNCIL)
     if effect.before is None or points in {None, effect.before}:
         return effect
     # `before` may be the cluster's points instead of the council's, without any late entry.
-    known = Scorecard.folded(stream, [r for r in history if r.position < first_position(decision)])
+    [history] = reckoning.histories([card.stream]).values()
+    typed_at = first_position(decision)
+    known = Scorecard.folded(card.stream, [r for r in history if r.position < typed_at])
     is_unchanged = with_group(reckoning, known, code).figure(code, Layer.COUNCIL) == points
     return effect if is_unchanged else effect.model_copy(update={"before": points})
 
@@ -202,7 +207,7 @@ def _restated(
         return card.figure(code, Layer.COUNCIL) if code else None, total
 
     def by_date(events: Sequence[AnyRecorded]) -> _Figures:
-        return figures(split_at(standing(events), step)[0])
+        return figures(split_at(_as_heard(events, step), step)[0])
 
     known = [event for event in history if event.position < first_position(step)]
     recorded = latest = by_date(known)
@@ -217,19 +222,19 @@ def _restated(
         known += group
         previous, latest = latest, by_date(known)
         if latest != previous:
-            entries.append(event_view(_entry_of(reckoning.with_its_act(known[-1]))))
+            entries.append(event_view(_entry_of(reckoning.with_its_act(known[-1]), stream)))
     return RestatedStep(
         step=event_view(step), recorded=recorded[0], points=present[0],
         recorded_total=recorded[1], total=present[1], entries=(*entries,),
     )  # fmt: skip
 
 
-def _entry_of(command: Iterable[AnyRecorded]) -> AnyRecorded:
-    """Return the event that a person entered: a new fact, else a replacement, else a voiding."""
+def _entry_of(command: Iterable[AnyRecorded], stream: str) -> AnyRecorded:
+    """Return the event that a person entered: a fact, else a voiding; in `stream` if possible."""
 
-    def rank(event: AnyRecorded) -> tuple[bool, bool, bool]:
+    def rank(event: AnyRecorded) -> tuple[bool, ...]:
         is_voiding = type(event.facts) is EnteredInError
         is_replay = bool(carried_from(event)) or event.makes_room
-        return is_replay, is_voiding, event.facts.nature == "DERIVED"
+        return is_replay, is_voiding, event.facts.nature == "DERIVED", event.stream != stream
 
     return min(command, key=rank)

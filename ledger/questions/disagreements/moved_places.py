@@ -37,11 +37,12 @@ from ledger.projections.day_order import in_day_order, is_before
 from ledger.projections.history import units_of
 from ledger.projections.projection import kind_of
 from ledger.projections.rosters import rosters, streams_relevant_to
+from ledger.projections.versions import first_position
 from ledger.questions.awarding.award_grounds import AwardGrounds
 from ledger.questions.awarding.ended_nominations import ENDINGS, ended_nominations
 from ledger.questions.awarding.outcomes import OutcomeStep, cluster_outcomes
 from ledger.questions.disagreements.disputed_facts import is_referral_open, outside_fact
-from ledger.questions.disagreements.figures_by_date import dispute_by_date, first_position, split_at
+from ledger.questions.disagreements.figures_by_date import dispute_by_date, split_at
 from ledger.rulebook.placing import AwardPlaces
 
 REFERABLE_STREAM_KINDS = ("party-rating", "reprimand", "conduct")
