@@ -1,12 +1,10 @@
 """Papers that are typed late, for a walk's ledger and its laws."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 from datetime import date, timedelta
 from itertools import takewhile
 from random import Random
 
-from ledger.acts.act import ACTIONS
 from ledger.acts.dry_runs import preview_ledger
 from ledger.aggregates.scorecard import Layer, ReviewOpened, Scorecard
 from ledger.aggregates.scorecard.movements import line_movements
@@ -34,12 +32,6 @@ def card_before_paper(ledger: Ledger, season: str, unit: str, day: date | None) 
     return Scorecard.folded(card.stream, kept)
 
 
-def appended(act: Put) -> Put:
-    """Return an act that goes after its cards' last steps, whatever their days."""
-    can_be_late = act.name in ACTIONS and "late" in ACTIONS[act.name].body.model_fields
-    return replace(act, body=act.body | {"late": False}) if can_be_late else act
-
-
 def late_cuts(ledger: Ledger, rng: Random) -> Iterator[Put]:
     """Yield cuts of heads that the standing body can enter before steps of later days.
 
@@ -62,7 +54,7 @@ def late_cuts(ledger: Ledger, rng: Random) -> Iterator[Put]:
             k for k in dict.fromkeys((*later, *points)) if points.get(k) and k[-2:] != "._"
         ):
             cut = {"criterion": line, "seen": points[line], "points": points[line] - 1}
-            body = cut | entered | {"reason": "thiếu", "documents": [paper], "late": True}
+            body = cut | entered | {"reason": "thiếu", "documents": [paper]}
             act = Put("scorecard.adjust", {"season": season, "unit": unit}, body, by, day)
             if any(map(is_inserted, told(preview_ledger(ledger), act)[0])):
                 yield act

@@ -93,7 +93,6 @@ from tests.season.comparing import same
 from tests.season.entering import Entry, as_own
 from tests.season.excuses import Excuse
 from tests.season.fed_verdicts import as_fed
-from tests.season.inserting import appended
 from tests.season.late_files import by_acts, by_files, with_grants
 from tests.season.oracle import Put
 from tests.season.oracle_facts import SEASON
@@ -311,8 +310,6 @@ def opens_as_it_was(mistake: Put, made: Sequence[AnyRecorded], walk: Any) -> Non
     action = act_that_records(hat, made)
     assert action, f"no form records {mistake}"
     act, place, typed = refill_form(ledger, hat, action, made)
-    if any(r.inserted_at for r in made):  # the check page asks this; a correction keeps its place
-        typed = [*typed, ("late", "1")]
     head, at = ledger.journal.head()
     found = try_form(ledger, Form("", by, act, place, typed, 0, at, None, head))
     assert found.rehearsal, f"{mistake}\nopens as {act}, with {found.faults}"
@@ -659,12 +656,16 @@ def is_as_its_own(entry: Entry, ledger: Ledger) -> bool:
     """Entered, an act is accepted or refused as the body's own, and decides the same facts.
 
     Tell whether either can be put for the other: not where the body has no right to it, nor where
-    the standing body's own right allows more. Both are appended: it alone inserts behind a lock.
+    the standing body's own right allows more. That includes the right to insert before a lock.
     """
     act, tried_on = entry.act, preview_ledger(ledger)
     (ours, kind, clause, why), (theirs, *refusal, says) = (
-        told(tried_on, appended(one)) for one in (as_own(act), act)
+        told(tried_on, one) for one in (as_own(act), act)
     )
+    is_inserted = [any(r.makes_room for r in events) for events in (ours, theirs)]
+    is_late = "vào trước việc" in why or (is_inserted == [False, True] and not kind)
+    if Excuse.INSERTING.covers(is_late):
+        return False
     if Excuse.OWN_RIGHT.covers(kind and entry.by_own_right):
         return False
     if kind == 403:
@@ -673,7 +674,10 @@ def is_as_its_own(entry: Entry, ledger: Ledger) -> bool:
     if Excuse.HIGHER_ROLE.covers(act.author[2] == "SCORER" and "với tư cách nào" in says):
         return False
     assert refusal == [kind, clause], f"{act}\nentered: «{says}»; the body's own: «{why}»"
-    both = ([(r.stream, r.on, r.clause, r.facts) for r in one] for one in (theirs, ours))
+    both = (
+        [(r.stream, r.on, r.clause, r.facts) for r in one if not r.makes_room]
+        for one in (theirs, ours)
+    )
     same(f"facts of {act}", *both)
     return True
 

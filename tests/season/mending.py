@@ -23,11 +23,13 @@ from random import Random
 from typing import Any
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.days import is_later
 from ledger.acts.dry_runs import NoPreview, preview_ledger
 from ledger.acts.scoring.reprimand_papers import account_at
 from ledger.aggregates.cluster import Cluster
 from ledger.aggregates.meeting import MeetingHeld
 from ledger.aggregates.name_register import NameRegister
+from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import Layer, ReprimandApplied, ReprimandReversed, Scorecard
 from ledger.aggregates.scorecard.movements import line_movements
 from ledger.journal.journal import Cut
@@ -357,15 +359,25 @@ def _kind(within: Any, name: Any, units: Sequence[str]) -> str | None:
 
 
 def as_seen(ledger: Ledger, act: Put) -> Put:
-    """Return an act whose author has seen the points that a ledger shows for it."""
-    act, day = deepcopy(act), act.on if act.body.get("late") else None
+    """Return an act whose author has seen the points that a ledger shows for its day."""
+    act = deepcopy(act)
     for line, name in _places(act.body):
         named = act.path | line if name == "seen" else {}
         if {"season", "unit", "criterion"} <= named.keys():
-            card = card_before_paper(ledger, named["season"], named["unit"], day)
+            card = card_before_paper(ledger, named["season"], named["unit"], act.on)
             card = knowing_group(ledger, card, named["criterion"])
             line[name] = card.figure(named["criterion"], Layer.COUNCIL)
     return act
+
+
+def with_rating_seen(ledger: Ledger, act: Put) -> Put:
+    """Return `as_seen`; the author of a party rating has seen the one of its day."""
+    if act.name not in {"party-rating.record", "party-rating.revise"}:
+        return as_seen(ledger, act)
+    rated = ledger.state(PartyRating, act.path["season"], act.path["organisation"])
+    later = [r.position for r in rated.past if act.on and is_later(r, act.on)]
+    rating = PartyRating.folded(rated.stream, rated.past, without=later).rating
+    return replace(act, body=act.body | {"seen": rating and rating.level})
 
 
 def _since(ledger: Ledger, head: int) -> Events:

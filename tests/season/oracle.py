@@ -26,7 +26,7 @@ from tests.season import (
     oracle_succession,
     oracle_year,
 )
-from tests.season.oracle_answers import late_grant, moved_awards
+from tests.season.oracle_answers import moved_awards
 from tests.season.oracle_computing import recomputed
 from tests.season.oracle_days import before_its_meeting, before_its_time
 from tests.season.oracle_facts import SEASON, Fact, counting, error_target
@@ -139,7 +139,7 @@ def judge(history: list[Fact], act: Put) -> Judged:  # noqa: C901, PLR0911, PLR0
         return answer
     for fact in recomputed(history, made):
         made.append({"on": act.on, **fact, "at": len(history) + 1 + len(made), "by": act.by})
-    answer.facts = [*made, *moved_awards(history, made, act), *late_grant(history, made[0])]
+    answer.facts = [*made, *moved_awards(history, made, act)]
     for fact in answer.facts if theirs else ():
         fact["clerk"] = clerk
     return answer

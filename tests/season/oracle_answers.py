@@ -244,18 +244,11 @@ def falls_from(
 
 
 def asked_at(history: list[Fact], step: Fact) -> str | None:
-    """Return that award for a step, by the facts of its day."""
+    """Return that award for a step."""
     before = [f for f in history if f["at"] < step["at"]]
-    grounds = {"scorecard", "conduct", "matter", "party-rating"}
-    later = {
-        f["at"]
-        for f in counting(before)
-        if f["on"] > step["on"] and f["stream"].split("/")[0] in grounds
-    }
     asked = award_of(counting(before), step["awarded"])["asked"]
-    then = [f for f in before if f["at"] not in later]
     return falls_from(
-        then, step["awarded"], step["level"], asked, nominates=step["what"] == "nominated"
+        before, step["awarded"], step["level"], asked, nominates=step["what"] == "nominated"
     )
 
 
@@ -310,42 +303,6 @@ def moved_awards(history: list[Fact], made: list[Fact], act: Any) -> list[Fact]:
     for n, flag in enumerate(flags):
         flag.update(at=len(after) + 1 + n, on=act.on, by=act.by)
     return flags
-
-
-def yet_to_happen(history: list[Fact], step: Fact) -> list[int]:
-    """Return the positions of the grounds that were entered before a step, but are of later days."""
-    return [
-        f["at"]
-        for f in counting(history, step["at"] - 1)
-        if f["on"] > step["on"] and may_speak_of(f["stream"], step["awarded"])
-    ]
-
-
-def case_for(history: list[Fact], step: Fact, without: list[int]) -> Any:
-    """Return the eligibility of a step's unit when it was entered, without some facts."""
-    return eligibility([f for f in history if f["at"] not in without], step["awarded"], step["at"])
-
-
-def late_grant(history: list[Fact], step: Fact) -> list[Fact]:
-    """Return the flag on a grant that is entered after later facts have changed its verdict."""
-    if step["what"] != "award decided" or step["outcome"] != "GRANTED":
-        return []
-    later = yet_to_happen(history, step)
-    level, asked = step["level"], asked_at(history, step)
-    then, *since = (case_for(history, step, later[n:]) for n in range(len(later) + 1))
-    grant = {"verdict": seen(then, level, asked)}
-    grant["against"] = then and against(level, for_award(then, level, asked)[1])
-    worse = [
-        at
-        for at, told in zip(later, since, strict=True)
-        if not is_no_worse(level, grant, told, asked)
-    ]
-    if not worse or worse[-1] != later[-1]:
-        return []
-    because, now = worse[0], seen(since[-1], level, asked)
-    flag = {k: step[k] for k in ("stream", "awarded", "level", "by")}
-    flag |= {"at": step["at"] + 1, "on": history[because - 1]["on"], "verdict": now}
-    return [{"what": "award flagged", "because": because, **flag}]
 
 
 def may_speak_of(stream: str, unit: str) -> bool:

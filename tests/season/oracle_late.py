@@ -1,56 +1,43 @@
-"""A card's paper that is typed late goes in at its own day (ADR 66).
+"""A document that is typed late is judged at its own day (ADR 66).
 
-It is judged on the cards without their facts of later days. Those then follow it: each keeps its
-figure, and a reprimand its size.
+It is judged without the facts of later days. Those of its cards then follow it, and each keeps what
+its document stated: the points, or the amount of a deduction.
 """
 
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal
 
+from tests.season import oracle_days
 from tests.season.oracle import Judged, Put, judge
 from tests.season.oracle_account import floor
-from tests.season.oracle_days import NAMED
 from tests.season.oracle_facts import Fact, counting, of
 from tests.season.oracle_figures import card_of, point
 
 COMPUTED = {"line recomputed", "recomputation flagged"}
-_OF_A_LINE = {"scored", "adjusted", "reprimand applied", "reprimand reversed", "line recomputed"}
-_OF_A_REPRIMAND = ("reprimand applied", "reprimand reversed")
-_OF_THE_TOTAL = {"review completed", "agreed", "verified"}
 _FINAL = {"notified", "agreed", "verified", "card closed"}
 ABOVE = {"STANDING_BODY", "COUNCIL"}
+_GROUNDS = {"scorecard", "conduct", "matter", "party-rating", "guidance", "award"}
+"""The kinds of stream on which the verdict of an award depends."""
+_DATED = {*_GROUNDS, "complaint", "dispute", "grade", "meeting", "reprimand", "year"}
+_SIGNED_LATER = {"batch forwarded", "meeting held"}
+"""Documents may cite these before their day."""
+
+
+def kind(fact: Fact) -> str:
+    return fact["stream"].partition("/")[0]
 
 
 def later_facts(known: list[Fact], day: date) -> list[Fact]:
-    """Return what follows a day on the cards that had points by then.
-
-    That is each fact of a later day, and whatever went on from one.
-    """
-    found: list[Fact] = []
-    for unit in dict.fromkeys(f["card"] for f in of(known, "self-scored")):
-        later, is_scored = list[Fact](), False
-        for f in (f for f in known if f.get("card") == unit):
-            is_later = later if f["what"] in COMPUTED else f["on"] > day
-            if is_later and not is_scored:
-                break
-            if is_later or any(_goes_on(f, earlier) for earlier in later):
-                later.append(f)
-            is_scored |= f["what"] == "self-scored"
-        found += later
-    return found
+    """Return the facts that a document of a day does not see. Registers have no such facts."""
+    dated = (f for f in known if kind(f) in _DATED and f["what"] not in _SIGNED_LATER)
+    return [f for f in dated if oracle_days.day(f) > day]
 
 
-def _lines(fact: Fact) -> set[str]:
-    named = {fact["criterion"]} if fact["what"] in _OF_A_LINE else {*fact.get("lines", ())}
-    return named.union(*fact.get("groups", {}).values())
-
-
-def _goes_on(fact: Fact, earlier: Fact) -> bool:
-    if earlier["at"] in map(fact["put"].body.get, NAMED):
-        return True
-    lines = _lines(earlier)
-    return bool(lines if fact["what"] in _OF_THE_TOTAL else lines & _lines(fact))
+def crosses_an_award(facts: list[Fact], later: list[Fact]) -> bool:
+    """Tell whether some facts would put an award's step and its grounds out of day order."""
+    new, old = ({kind(f) for f in some} & _GROUNDS for some in (facts, later))
+    return bool(new and old) and "award" in new | old
 
 
 def on_its_day(history: list[Fact], later: list[Fact], act: Put) -> tuple[list[Fact], Judged]:
@@ -74,24 +61,6 @@ def on_its_day(history: list[Fact], later: list[Fact], act: Put) -> tuple[list[F
     return then, judged
 
 
-def by_amount(act: Put, today: Judged) -> Put:
-    """Return a reprimand that gives its points from today's figure as one that gives its amount."""
-    moves = of(today.facts, *_OF_A_REPRIMAND) if act.name.endswith("-reprimand") else ()
-    if today.objections or not moves or act.body.get("points") is None or moves[0]["seen"] is None:
-        return act
-    amount = act.body.get("amount") or abs(moves[0]["seen"] - moves[0]["points"])
-    return replace(act, body=act.body | {"amount": amount, "points": None, "seen": None})
-
-
-def is_behind_reprimands(facts: list[Fact], later: list[Fact]) -> bool:
-    """Tell whether a reprimand follows later ones on its line, so that it cannot be appended."""
-    return any(
-        new["stream"] == old["stream"] and _lines(new) & _lines(old)
-        for new in of(facts, *_OF_A_REPRIMAND)
-        for old in of(later, *_OF_A_REPRIMAND)
-    )
-
-
 def may_insert(act: Put, later: list[Fact]) -> bool:
     """Tell whether an act's author may put it before some facts: its own, and none that settles."""
     _, body, role = act.by
@@ -108,8 +77,13 @@ def points_after(known: list[Fact], later: list[Fact], unit: str) -> dict[str, D
     for f in own:
         card, line, moved = card_of(known, unit), f.get("criterion"), {}
         if f["what"] == "reprimand applied" and f["seen"] is not None:
-            size = 0 if f["included"] else f["amount"] or f["seen"] - f["points"]
-            moved["points"] = max(point(card, line, "AGREED") - size, floor(card.leaves[line]))
+            before = point(card, line, "AGREED")
+            if f["included"]:
+                moved["points"] = before
+            elif f["put"].body.get("points") is None:
+                moved["points"] = max(before - f["amount"], floor(card.leaves[line]))
+            else:
+                moved["points"] = min(before, f["points"])
         known.append(f | moved)
     card, returned = card_of(known, unit), {f["criterion"] for f in of(own, "reprimand reversed")}
     plain = (k for k, leaf in card.leaves.items() if not leaf["rule"] and k not in returned)

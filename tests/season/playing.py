@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from datetime import date
 from fractions import Fraction
 from functools import partial
 from random import Random
@@ -10,6 +11,7 @@ from typing import Any
 from pydantic import ValidationError
 
 from ledger.acts.act import ACTIONS
+from ledger.acts.correcting.late_papers import may_be_late
 from ledger.acts.dry_runs import preview_ledger
 from ledger.acts.submitting import put
 from ledger.aggregates.scorecard import Layer, Scorecard
@@ -22,19 +24,18 @@ from ledger.kernel.fields import EVENT, fields_with
 from ledger.kernel.refusals import Conflict, LedgerError, NotAllowed, Stale, Unknown
 from ledger.kernel.values import LAST_POSITION, Value
 from ledger.ledger import Ledger
-from ledger.projections.versions import is_inserted
 from ledger.tables.answers import NOTHING_ANSWERED
-from tests.season import oracle_answers, oracle_procedure
+from tests.season import oracle_answers, oracle_days, oracle_procedure
 from tests.season.acts import Season
 from tests.season.comparing import DisagreementError, same
+from tests.season.excuses import Excuse
 from tests.season.oracle import Judged, Put, judge
 from tests.season.oracle_computing import recomputed
 from tests.season.oracle_facts import Fact, counting, quorate
 from tests.season.oracle_figures import card_of, total
 from tests.season.oracle_late import (
     COMPUTED,
-    by_amount,
-    is_behind_reprimands,
+    crosses_an_award,
     later_facts,
     may_insert,
     on_its_day,
@@ -127,15 +128,17 @@ def step(ledger: Ledger, history: list[Fact], act: Put) -> bool:
 def to_both(ledger: Ledger, history: list[Fact], act: Put) -> list[Any]:
     """Do the same, and return its events.
 
-    The oracle keeps its facts in the order of entry. So a paper behind steps of later days is
-    rehearsed at its own day and judged there, and then put with `late` false.
+    The oracle keeps its facts in the order of entry. So a document that belongs before others is
+    only rehearsed at its own day, and judged there. It is then put with the day of the last one.
     """
     judged = judge(history, act)
-    if act.on and "late" in ACTIONS[act.name].body.model_fields:
-        later = later_facts(counting(history), act.on)
-        if any(act.path.get("unit") in {None, f["card"]} for f in later):
-            rehearse_late(ledger, history, act, judged, later)
-            act.body["late"] = False
+    is_dated = act.on and may_be_late(ACTIONS[act.name])
+    while is_dated and (later := later_facts(counting(history), act.on)):
+        last_day = rehearse_late(ledger, history, act, judged, later)
+        if not Excuse.REDATED.covers(last_day):
+            break
+        act.on = last_day
+        judged = judge(history, act)
     events, kind, clause, says = told(ledger, act)
     if kind:
         if not judged.objections:
@@ -154,43 +157,58 @@ def to_both(ledger: Ledger, history: list[Fact], act: Put) -> list[Any]:
 
 def rehearse_late(
     ledger: Ledger, history: list[Fact], act: Put, today: Judged, later: list[Fact]
-) -> None:
-    """Expect that a paper goes before some later facts if it must, and only if it may."""
+) -> date | None:
+    """Expect that a document is decided at its day, and goes before later facts only if it may.
+
+    Return the day to which it must move for the oracle to follow; None if it can keep its own.
+    """
+    last_day = max(map(oracle_days.day, later))
+    needed_day = last_day if crosses_an_award(today.facts, later) else None
+    reads_cards = any(f["stream"].startswith(_READING_CARDS) for f in today.facts)
+    if not (today.objections or (reads_cards and any("card" in f for f in later))):
+        return needed_day
     events, kind, clause, says = told(preview_ledger(ledger), act)
-    then, judged = on_its_day(history, later, by_amount(act, today))
+    then, judged = on_its_day(history, later, act)
     cards = {
         f["stream"]: f["card"] for f in judged.facts if f["what"] not in COMPUTED and "card" in f
     }
     behind = [f for f in later if f["stream"] in cards]
-    is_possible = behind and may_insert(act, behind)
+    is_inserted = any(r.makes_room for r in events)
+    must_go_before = behind and may_insert(act, behind) and cites_a_document(act)
     if kind:
-        is_cited = any(type(act.body.get(k)) in {dict, list} and act.body[k] for k in _PAPERS)
-        is_due = is_possible and is_cited and kind != 412 and "không còn ghi được" not in says
-        if is_due or not (today.objections or is_behind_reprimands(today.facts, later)):
+        if must_go_before and kind != 412 and "không còn ghi được" not in says:
             raise DisagreementError(f"refused {kind} {clause} «{says}», the oracle accepts: {act}")
-    elif not any(map(is_inserted, events)):
-        same(f"objections to the appended {act}", [], today.objections)
-    elif not is_possible:
-        raise DisagreementError(f"inserted, not {judged.objections or behind}: {act}")
-    else:
-        events.sort(key=lambda r: r.position)
-        void = {r.facts.position for r in events if type(r.facts) is EnteredInError}
-        same(f"later steps that stay before {act}", {f["at"] for f in behind} - void, set())
-        for stream, unit in cards.items():
-            card = Scorecard.folded(
-                stream,
-                [*ledger.journal.history(stream), *(r for r in events if r.stream == stream)],
-            )
-            points = points_after(counting([*then, *judged.facts]), behind, unit)
-            ours = {k: card.figure(k, Layer.COUNCIL) for k in points}
-            same(f"points of {unit} after {act}", ours, points)
-            # A request that can be appended keeps its result, unless a later figure must hold.
-            if not today.objections and not any(f.get("groups") for f in behind):
-                last = points_after(counting([*history, *today.facts]), [], unit)
-                same(f"appended, {act}", ours, {k: last[k] for k in ours})
+        if today.allows(kind, clause):
+            return None
+        is_barred = "vào trước việc" in says or "không còn ghi được" in says
+        if not (judged.allows(kind, clause) or (judged.facts and is_barred)):
+            raise DisagreementError(f"{kind} {clause} «{says}», not {judged.objections}: {act}")
+        return last_day
+    if not (is_inserted or today.objections):
+        if must_go_before:
+            raise DisagreementError(f"appended behind {behind}: {act}")
+        return last_day if behind else needed_day
+    same(f"objections at its day to {act}", [], judged.objections)
+    if is_inserted and not may_insert(act, behind):
+        raise DisagreementError(f"inserted before {behind}: {act}")
+    events.sort(key=lambda r: r.position)
+    void = {r.facts.position for r in events if type(r.facts) is EnteredInError}
+    same(f"later steps that stay before {act}", {f["at"] for f in behind} - void, set())
+    for stream, unit in cards.items():
+        new_events = (r for r in events if r.stream == stream)
+        card = Scorecard.folded(stream, [*ledger.journal.history(stream), *new_events])
+        points = points_after(counting([*then, *judged.facts]), behind, unit)
+        ours = {k: card.figure(k, Layer.COUNCIL) for k in points}
+        same(f"points of {unit} after {act}", ours, points)
+    return last_day
 
 
-_PAPERS = ("document", "documents", "source")
+_READING_CARDS = ("scorecard/", "criteria/", "dispute/")
+
+
+def cites_a_document(act: Put) -> bool:
+    cited = map(act.body.get, ("document", "documents", "source"))
+    return any(type(papers) in {dict, list} and papers for papers in cited)
 
 
 def follow_correction(history: list[Fact], act: Put, events: Sequence[Any]) -> None:
@@ -315,8 +333,7 @@ def recounted(history: list[Fact], fact: Fact) -> Any:  # noqa: C901, PLR0911, P
         return fact["level"], fact["because"]
     if what in JUDGED:
         level = fact["level"]
-        later = oracle_answers.yet_to_happen(history, fact)
-        case = oracle_answers.case_for(history, fact, later) or NOTHING
+        case = oracle_answers.eligibility(history, fact["awarded"], upto) or NOTHING
         asked, v = oracle_answers.for_award(case, level, oracle_answers.asked_at(history, fact))
         rungs, against = oracle_answers.LADDER, oracle_answers.against(level, v)
         if what == "nominated" and v["headline"] == "DOWNGRADED":

@@ -1,30 +1,24 @@
-"""Law 15: the same dated papers in another order give the same totals, verdicts and awards, or a
-refusal or finding that names the conflict. A card's papers that the standing body types with their
-days get neither, and give each day its own points (ADR 66).
+"""Law 15 in a walk, for the many kinds of document that the years of `by_date.py` lack.
 
-When a walk has ended, its twin gets a few papers on one matter in the order of their days. They are
-voided, and typed again in other orders.
+When a walk has ended, its twin gets a few documents on one matter in the order of their days. They
+are voided, and typed again in other orders. If the council or its standing body types them with
+their days, every order is accepted and gives the same results. Other authors may lack the right to
+insert, and a request without a day keeps its place; then a refusal or finding names the conflict.
 """
 
 import re
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import date, timedelta
 from itertools import permutations
 from random import Random
 from typing import Any
 
-from ledger.aggregates.party_rating import PartyRating
 from ledger.aggregates.scorecard import (
     Layer,
-    ReprimandApplied,
     Scorecard,
-    SelfScoreSubmitted,
 )
-from ledger.aggregates.season import Season
 from ledger.ledger import Ledger
-from ledger.projections.inversions import stated_day
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.awarding.eligibility import eligibilities
 from ledger.questions.scoring.standings import standings
@@ -34,10 +28,10 @@ from tests.season.entering import entry_of
 from tests.season.excuses import Excuse
 from tests.season.inserting import card_on
 from tests.season.laws import alike, clusters_of, same_conflicts
-from tests.season.mending import as_seen
+from tests.season.mending import with_rating_seen
 from tests.season.oracle import Put
 from tests.season.oracle_late import ABOVE
-from tests.season.playing import rewind, told
+from tests.season.playing import cites_a_document, rewind, told
 from tests.season.verifying import figures_add_up
 
 MATTERS = (
@@ -85,11 +79,11 @@ def _drawn(clerk: Clerk, names: Sequence[str], near: list[str], last: date) -> l
     """Return acts of successive days that are accepted in that order, about the same if possible.
 
     In some matters only the documents have the day, where there is a document. The standing body
-    enters most papers of cards.
+    enters most papers.
     """
     papers, head = list[Put](), clerk.ledger.journal.head()[0]
     by_document = clerk.rng.random() < 0.3 and not {*names} & _BY_ITS_DAY
-    is_entered = names[0].startswith("scorecard.") and clerk.rng.random() < 0.8
+    is_entered = clerk.rng.random() < 0.8
     for n, name in enumerate(names, 1):
         if not (act := clerk.next(near, name)):
             continue
@@ -99,12 +93,7 @@ def _drawn(clerk: Clerk, names: Sequence[str], near: list[str], last: date) -> l
             act.on = None if by_document else act.on
         if is_entered and (entry := entry_of(clerk.ledger, act, clerk.rng)):
             act = entry.act
-        if made := told(clerk.ledger, act)[0]:
-            if (
-                type(e := made[0].facts) is ReprimandApplied and e.intended_deduction
-            ):  # its paper states a size
-                sized = {k: v for k, v in act.body.items() if k not in {"points", "seen"}}
-                act = replace(act, body=sized | {"amount": e.intended_deduction})
+        if told(clerk.ledger, with_rating_seen(clerk.ledger, act))[0]:
             papers.append(act)
             lines = (act.body, *act.body.get("lines", ()))
             near = [*act.path.values(), *filter(None, (line.get("criterion") for line in lines))]
@@ -122,25 +111,19 @@ def in_any_order(
 ) -> Counter[str]:
     """Check the law for papers that are given in the order of their days."""
     ended, season, head = Counter[str](), papers[0].path["season"], ledger.journal.head()[0]
-    is_late = all(
-        act.name.startswith("scorecard.")
-        and act.on
-        and act.by[2] in ABOVE
-        and _first_points_on(ledger, act) <= act.on  # nothing is put before them
-        and not _states_a_group_early(ledger, act)
-        for act in papers
-    )
-    is_late = is_late and not Excuse.IMPOSSIBLE.covers(_has_impossible_card(ledger, papers))
-    refused = _refused(ledger, papers, late=is_late)
+    by_date = all(act.on and act.by[2] in ABOVE and cites_a_document(act) for act in papers)
+    by_date = by_date and not Excuse.IMPOSSIBLE.covers(_has_impossible_card(ledger, papers))
+    refused = _refused(ledger, papers)
     assert not refused, "\n".join(map(str, ["typed by their days", *papers, "refused", *refused]))
-    right = _results(ledger, season) | (_by_day(ledger, papers) if is_late else set())
+    right = _results(ledger, season) | (_by_day(ledger, papers) if by_date else set())
     for order in orders:
         rewind(ledger, head)
         head = ledger.journal.head()[0]
-        refused = _refused(ledger, order, late=is_late)
+        refused = _refused(ledger, order)
         refusals = " ".join(says for _, says in refused)
-        if is_late:
-            ended[_by_their_days(ledger, order, refused, right, head)] += 1
+        if by_date:
+            _check_by_date(ledger, order, refused, right, head)
+            ended["each goes in at its day"] += 1
         elif any(int(at) > head for at in re.findall(r"sự kiện số (\d+)", refusals)):
             ended["a refusal names the other paper"] += 1
         elif (results := _results(ledger, season)) == right:
@@ -162,72 +145,46 @@ def _is_overtaken(refusal: tuple[Put, str]) -> bool:
     return act.name == "party-rating.certify-coverage" and "đã xếp loại «" in says
 
 
-def _by_their_days(
+def _check_by_date(
     ledger: Ledger, order: Sequence[Put], refused: Refusals, right: set[Any], head: int
-) -> str:
-    """Check a card's papers that the standing body has typed after `head`; say how they ended."""
+) -> None:
+    """Check papers that the standing body has typed with their days, after `head`."""
     season, typed = order[0].path["season"], "\n".join(map(str, order))
-    for act, says in refused:
-        first = _first_points_on(ledger, act)
-        assert act.on < first, f"{typed}\ntyped in this order, refuses\n{act}\n{says}"
-    if refused:
-        return "a card's paper is dated before its self-score"
+    assert not refused, f"{typed}\ntyped in this order, refuses\n{refused[0][0]}\n{refused[0][1]}"
     results = _results(ledger, season) | _by_day(ledger, order)
     alike(f"{typed}\ntyped in this order, and by their days", results, right)
     assert not _is_found(ledger, season, head), f"{typed}\ntyped in this order, is a finding"
-    figures_add_up(ledger, {Scorecard.stream_id(season, act.path["unit"]) for act in order})
-    return "a card's papers go in at their days"
+    cards = {Scorecard.stream_id(season, act.path["unit"]) for act in _on_cards(order)}
+    figures_add_up(ledger, cards)
+
+
+def _on_cards(papers: Sequence[Put]) -> list[Put]:
+    return [act for act in papers if act.name.startswith("scorecard.")]
 
 
 def _has_impossible_card(ledger: Ledger, papers: Sequence[Put]) -> bool:
     """Return whether a finding says that a step of a paper's card cannot be recorded again."""
-    units = {act.path["unit"] for act in papers}
+    units = {act.path["unit"] for act in _on_cards(papers)}
+    if not units:
+        return False
     found = findings_of_season(ledger, papers[0].path["season"]).findings
     return any(f.finding == "IMPOSSIBLE_STREAM" and f.unit in units for f in found)
 
 
-def _states_a_group_early(ledger: Ledger, act: Put) -> bool:
-    """The council cannot state a group's points on a day before the cluster was done."""
-    card = card_on(ledger, act.path["season"], act.path["unit"], act.on)
-    rules = ledger.regulations.for_season(ledger.state(Season, act.path["season"]), act.on)
-    lines = act.body["lines"] if act.name == "scorecard.determine" else ()
-    has_group = any(line["criterion"] not in card.leaves for line in lines)
-    return has_group and not card.is_determinable(rules)
-
-
-def _first_points_on(ledger: Ledger, act: Put) -> date:
-    card = ledger.state(Scorecard, act.path["season"], act.path["unit"])
-    sent = (r for r in card.past if type(r.facts) is SelfScoreSubmitted)
-    return next((stated_day(r) or date.min for r in sent), date.min)  # undated, it bars no day
-
-
 def _by_day(ledger: Ledger, papers: Sequence[Put]) -> set[Any]:
     """Return the stage and the points of each paper's card on its day."""
-    cards = ((act.on, card_on(ledger, **act.path, day=act.on)) for act in papers)
+    cards = ((act.on, card_on(ledger, **act.path, day=act.on)) for act in _on_cards(papers))
     return {(day, c.stream, c.stage, *sorted(c.figures(Layer.COUNCIL).items())) for day, c in cards}
 
 
-def _refused(ledger: Ledger, papers: Sequence[Put], *, late: bool) -> Refusals:
-    """Type papers in, and try the refused ones again while that helps; return those left, and why.
-
-    With `late`, their typist goes by the card of each paper's day, and asks for that day.
-    """
-    typed = ((act, (_at_its_day if late else _seeing)(ledger, act)) for act in papers)
-    left = [(act, says) for act, request in typed if (says := told(ledger, request)[3])]
+def _refused(ledger: Ledger, papers: Sequence[Put]) -> Refusals:
+    """Type papers in, and try the refused ones again while that helps; return those left, and why."""
+    left = [
+        (act, says) for act in papers if (says := told(ledger, with_rating_seen(ledger, act))[3])
+    ]
     if len(left) == len(papers):
         return left
-    return _refused(ledger, [act for act, _ in left], late=late)
-
-
-def _at_its_day(ledger: Ledger, act: Put) -> Put:
-    return as_seen(ledger, replace(act, body=act.body | {"late": True}))
-
-
-def _seeing(ledger: Ledger, act: Put) -> Put:
-    if act.name not in {"party-rating.record", "party-rating.revise"}:
-        return as_seen(ledger, act)
-    rating = ledger.state(PartyRating, act.path["season"], act.path["organisation"]).rating
-    return replace(act, body=act.body | {"seen": rating and rating.level})
+    return _refused(ledger, [act for act, _ in left])
 
 
 def _results(ledger: Ledger, season: str) -> set[Any]:

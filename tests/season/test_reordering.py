@@ -7,8 +7,7 @@ from random import Random
 
 import pytest
 
-from ledger.acts import days
-from ledger.acts.correcting import late_papers
+from ledger.acts import days, submitting
 from ledger.questions.working_year.findings import conflicts
 from tests.season import around, rewarding
 from tests.season.acts import Season
@@ -31,6 +30,9 @@ def test_the_law_fails_once_neither_guard_nor_finding_names_an_inversion(story, 
     story.rated("EXCELLENT", "OFFICIAL", date(2024, 12, 1))
     papers = revision("GOOD", 10), revision("COMPLETED", 20)
     trial = story.ledger, papers, [papers[::-1]]
+    assert in_any_order(*trial) == {"the same results": 1}
+
+    monkeypatch.setattr(submitting, "may_be_late", lambda _: False)
     assert in_any_order(*trial) == {"a refusal names the other paper": 1}
 
     monkeypatch.setattr(days, "inversions", lambda _: [])
@@ -67,9 +69,9 @@ def test_the_law_fails_once_a_cards_late_paper_is_not_put_at_its_day(story, monk
     story.submitted("950")
     papers = cut("940", 11), cut("930", 12), cut("935", 13)
     trial = story.ledger, papers, [*permutations(papers)][1:]
-    assert in_any_order(*trial) == {"a card's papers go in at their days": 5}
+    assert in_any_order(*trial) == {"each goes in at its day": 5}
 
-    monkeypatch.setattr(late_papers, "is_later", lambda *_: False)
+    monkeypatch.setattr(submitting, "may_be_late", lambda _: False)
     with pytest.raises(AssertionError, match="typed in this order, refuses"):
         in_any_order(*trial)
 
