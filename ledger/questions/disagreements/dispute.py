@@ -159,12 +159,11 @@ def dispute(
     stream = Dispute.stream_id(season, code)
     histories, cut, moment = ledger.histories([stream], as_of, valid_on, whole=True)
     history = histories[stream]
-    state = Dispute.folded(stream, history)
+    reckoning = ledger.reckoning(cut)
+    state = dispute_by_date(reckoning, Dispute.folded(stream, history))
     if state.matter is None:
         says = f"không có ý kiến khác nhau {code} trong năm thi đua {season}"
         raise not_found(ledger, stream, cut, says, f"disagreement {code} in the season {season}")
-    reckoning = ledger.reckoning(cut)
-    state = dispute_by_date(reckoning, state)
     ending = ending_of(reckoning, state)
     return DisputeTold(
         as_of=cut_view(moment),

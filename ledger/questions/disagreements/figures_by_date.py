@@ -39,7 +39,7 @@ def split_at(
     """
     others = [event for event in events if event.position != step.position]
     keys = day_keys([*others, step])
-    before, after = [], []
+    before, after = list[AnyRecorded](), list[AnyRecorded]()
     for event in others:
         is_earlier = keys[event.position] < keys[step.position]
         is_added = event.corrects and not event.corrects.replaced
