@@ -15,10 +15,11 @@ from dataclasses import dataclass
 from datetime import date
 from functools import cached_property, partial
 from itertools import groupby
-from typing import Any, Protocol
+from typing import Any, Protocol, Self
 
 from ledger.aggregates.award import (
     Award,
+    AwardCancelled,
     AwardDecided,
     AwardNominated,
     AwardProposed,
@@ -37,6 +38,7 @@ from ledger.kernel.events import (
     STREAMS,
     AnyRecorded,
     EnteredInError,
+    Event,
     Histories,
     Recorded,
     standing,
@@ -70,6 +72,12 @@ class RejudgedStep(Recorded[Any]):
 
     first_facts: Any
     late: tuple[int, ...]
+
+    @classmethod
+    def of(cls, step: AnyRecorded, facts: Event, first_facts: Event, late: tuple[int, ...]) -> Self:
+        """Return a copy of `step` that has the data `facts`."""
+        changes: dict[str, Any] = {"facts": facts, "first_facts": first_facts, "late": late}
+        return cls.model_construct(**vars(step) | changes)
 
 
 class Ranking(Protocol):
@@ -274,8 +282,7 @@ class AwardJudge:
                 step if judged_facts is facts else step.model_copy(update={"facts": judged_facts})
             )
         late = find_late_entries(step, first, first.facts.verdict, verdict, sources)
-        fields = vars(step) | {"facts": judged_facts, "first_facts": first.facts, "late": late}
-        return RejudgedStep.model_construct(**fields)
+        return RejudgedStep.of(step, judged_facts, first.facts, late)
 
     def _first_version(self, step: AnyRecorded) -> AnyRecorded:
         """Return the oldest version of a step that was about the same award."""
@@ -403,6 +410,9 @@ def _builds_on(event: AnyRecorded, earlier: AnyRecorded) -> bool:
     facts, other = event.facts, earlier.facts
     if type(other) in facts.follows and facts.level == other.level:
         return True
+    is_grant = type(facts) is AwardDecided and facts.outcome == "GRANTED"
+    if is_grant and type(other) is AwardCancelled and facts.level == other.level:
+        return True  # the cancellation names the grant before it
     if event.dated and earlier.dated:
         return False
     own_keys, other_keys = (
@@ -431,7 +441,7 @@ def _with_verdict(
     level, wording = facts.level, Wording.of(rules, deciding=type(facts) is AwardDecided)
     is_breach = contradicts(level, verdict, rules)
     earlier_step: dict[str, Level | None] = {}
-    body = None
+    body: str | None = None
     if isinstance(facts, AwardNominated):
         is_breach &= not is_merely_downgraded(level, verdict, wording)
     elif isinstance(facts, AwardProposed):
@@ -460,7 +470,7 @@ def find_late_entries(
     If the verdicts do not show which entries mattered, all the late ones are returned.
     """
     changed_grounds = {*old_verdict.positions} ^ {*verdict.positions}
-    decisive, others = [], []
+    decisive, others = list[int](), list[int]()
     for stream, history in sources.items():
         counted = {r.position for r in history if r.position < first.position}
         counted &= {r.position for r in history if counts_for(first, r)}

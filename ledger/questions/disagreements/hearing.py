@@ -61,10 +61,11 @@ from ledger.kernel import patterns as re
 from ledger.kernel.events import AnyRecorded, Event, Histories, Recorded, standing
 from ledger.kernel.refusals import Unknown
 from ledger.kernel.values import DocumentRef
+from ledger.projections.cluster_result import EventSource
 from ledger.projections.versions import carried_from
 from ledger.questions.answer import documents_of
 from ledger.questions.disagreements.ending import PROCEDURAL_EVENTS
-from ledger.questions.working_year.dossier import EventSource, dossier, regulations_in
+from ledger.questions.working_year.dossier import dossier, regulations_in
 from ledger.questions.working_year.findings.year import READING, findings_to_seal
 from ledger.rulebook.leaf import NOTHING
 from ledger.rulebook.total_line import TOTAL_LINE

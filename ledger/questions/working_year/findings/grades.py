@@ -91,8 +91,7 @@ def _with_grade_of(result: ClusterResult, decision: AnyRecorded, grounds: Histor
     if due.words() == facts.by_rules.words():
         return decision.model_copy(update={"facts": judged})
     late = find_late_entries(decision, decision, facts.by_rules, due, grounds)
-    fields = vars(decision) | {"facts": judged, "first_facts": facts, "late": late}
-    return RejudgedStep.model_construct(**fields)
+    return RejudgedStep.of(decision, judged, facts, late)
 
 
 def _rules_give(due: GradeByRules) -> str:
