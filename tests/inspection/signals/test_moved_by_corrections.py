@@ -140,10 +140,9 @@ def test_a_change_with_the_date_of_its_document_is_late_after_the_notice(year):
         "", "scorecard.adjust", day=6, unit=A, criterion="I.1", seen="380", points="379",
         reason="thiếu", documents=[MINUTES | {"date": "2024-12-06"}],
     )  # fmt: skip
-    [signal] = signals(year.ledger, "2024").signals
-    assert (signal.signal, signal.strength) == ("BACKDATED", "WEAK")
-    assert "theo văn bản ngày 06/12/2024 được ghi muộn" in signal.says
-    assert listed(year)[0].says.startswith("ghi muộn việc")
+    assert signals(year.ledger, "2024").signals == ()  # it is inserted, and moves no place
+    [late] = listed(year)
+    assert (late.says.startswith("ghi muộn việc"), late.strong) == (True, False)
 
 
 @pytest.mark.parametrize(

@@ -43,7 +43,7 @@ def test_an_overturned_cut_that_decided_no_award_raises_no_signal():
     ("rival", "later", "strength"), [("920", 11, "WEAK"), ("931", 1, "STRONG")]
 )
 def test_a_late_paper_is_not_blamed_for_what_a_later_change_made_it_decide(rival, later, strength):
-    season = Played(A="933", B=rival)
+    season = Played(is_dated=True, A="933", B=rival)
     season.quotas(GOV_FLAG=1)
     for unit in "AB":
         season.notify(unit)
