@@ -1,6 +1,5 @@
 """Ways to move an award in the demo's running season, and what the signals say of each."""
 
-from dataclasses import replace
 from decimal import Decimal
 
 import pytest
