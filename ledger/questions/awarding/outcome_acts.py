@@ -83,23 +83,25 @@ def acts_by_day(histories: Histories, *, with_amendments: bool) -> list[ReplayAc
     ]
     keys = _replay_keys([period.event for period in periods], amendments.values())
 
-    withdrawn, added = defaultdict(list), defaultdict(list)
+    withdrawals, additions = defaultdict(list), defaultdict(list)
     for period in periods:
-        withdrawn[period.withdrawn_by].append(period)
+        withdrawals[period.withdrawn_by].append(period)
     whens: dict[object, DayKey] = {None: BEGINNING}
     for entry, amendment in amendments.items():  # Each follows whatever it withdraws.
         first = amendment[0].position
         days = [min(keys[event.position][0] for event in amendment if _is_declaration(event))]
-        for period in withdrawn[entry]:
+        for period in withdrawals[entry]:
             days += keys[period.event.position][0], whens.get(period.added_by, BEGINNING)[0]
         whens[entry] = (max(days), first, first)
     for period in periods:  # A replacement with a later day waits for that day.
         is_due = keys[period.event.position][0] <= whens[period.added_by][0]
-        added[period.added_by if is_due else None].append(period.event)
+        additions[period.added_by if is_due else None].append(period.event)
 
-    acts = _document_acts(added[None], keys, original_entry_key(events))
+    acts = _document_acts(additions[None], keys, original_entry_key(events))
     acts += (
-        ReplayAct(whens[entry], (*added[entry],), (*(p.event for p in withdrawn[entry]),), recorded)
+        ReplayAct(
+            whens[entry], (*additions[entry],), (*(p.event for p in withdrawals[entry]),), recorded
+        )
         for entry, recorded in amendments.items()
     )
     return sorted(acts, key=attrgetter("when"))
@@ -122,9 +124,9 @@ def _validities(
     history: Sequence[AnyRecorded], amendments: Mapping[object, ActEvents], entry_of: EntryKey
 ) -> list[_Validity]:
     """Return when each event of a stream is valid. A late document's copies replace originals."""
-    ended: list[_Validity] = []
+    past_periods: list[_Validity] = []
     valid: dict[int, _Validity] = {}
-    displaced: dict[int, _Validity] = {}
+    displaced_periods: dict[int, _Validity] = {}
     count = 0
     for entry, (*recorded,) in groupby(history, entry_of):
         count += len(recorded)
@@ -132,18 +134,18 @@ def _validities(
             now_valid = {event.position: event for event in standing(history[:count])}
             for position in valid.keys() - now_valid.keys():
                 valid[position].withdrawn_by = entry
-                ended.append(valid.pop(position))
+                past_periods.append(valid.pop(position))
             for position in now_valid.keys() - valid.keys():
                 valid[position] = _Validity(now_valid[position], added_by=entry)
             continue
         for event in recorded:
             if not _is_declaration(event):
-                replaced = event.corrects.replaced if event.corrects else ()
-                original = displaced.get(replaced[-1]) if replaced else None
+                earlier_versions = event.corrects.replaced if event.corrects else ()
+                original = displaced_periods.get(earlier_versions[-1]) if earlier_versions else None
                 valid[event.position] = _Validity(event, original and original.added_by)
             elif event.facts.position in valid:
-                displaced[event.facts.position] = valid.pop(event.facts.position)
-    return [*ended, *valid.values()]
+                displaced_periods[event.facts.position] = valid.pop(event.facts.position)
+    return [*past_periods, *valid.values()]
 
 
 def _replay_keys(

@@ -367,11 +367,13 @@ def replayed_year(
         return ReplayedYear({}, {}, (), replay.snapshot)
     begins = next(iter(on_cards), None) if reviews else _end_of_reviews(on_cards)
     count = bisect_left(acts, begins.when, key=attrgetter("when")) if begins else len(acts)
-    start, acts = _merged(acts[:count]), acts[count:]
+    start, acts = _merge_acts(acts[:count]), acts[count:]
     for act in (start, *acts):
         replay.apply(act)
     histories = {
-        u: h for u, h in replay.histories.items() if h.cluster == cluster and u in with_card
+        unit: history
+        for unit, history in replay.histories.items()
+        if history.cluster == cluster and unit in with_card
     }
     return ReplayedYear(histories, all_histories, acts, replay.snapshot, start, replay.had_slots)
 
@@ -416,7 +418,11 @@ def compared_outcomes(
         baselines = [baseline for baseline, _ in adjusted_pairs]
         return replace(history, baselines=baselines, adjusted_snapshots=dict(adjusted_pairs))
 
-    return {unit: with_baselines(h) for unit, h in year.histories.items() if h.baselines}
+    return {
+        unit: with_baselines(history)
+        for unit, history in year.histories.items()
+        if history.baselines
+    }
 
 
 def first_ratings(events: Histories) -> list[AnyRecorded]:
@@ -479,19 +485,19 @@ def _units_ever_in_clusters(reckoning: Reckoning) -> Mapping[str, set[str]]:
 
 def _end_of_reviews(acts: Iterable[ReplayAct]) -> ReplayAct | None:
     """Return the first notice, agreement, return or repeated self-score; None if there is none."""
-    submitted = set[str]()
+    sent_cards = set[str]()
     for act in acts:
         for event in act.added:
             kind = type(event.facts)
-            is_resent = kind is SelfScoreSubmitted and event.stream in submitted
+            is_resent = kind is SelfScoreSubmitted and event.stream in sent_cards
             if is_resent or kind is ScorecardReturned or kind in _BASELINES:
                 return act
             if kind is SelfScoreSubmitted:
-                submitted.add(event.stream)
+                sent_cards.add(event.stream)
     return None
 
 
-def _merged(acts: Sequence[ReplayAct]) -> ReplayAct:
+def _merge_acts(acts: Sequence[ReplayAct]) -> ReplayAct:
     """Return one act that adds what is valid after all `acts`."""
     valid: dict[int, AnyRecorded] = {}
     for act in acts:
@@ -588,9 +594,11 @@ class _Replay:
             changes[event.stream].append(event)
         withdrawn = {event.position for event in act.withdrawn}
         self.amended_streams.update(event.stream for event in act.amendment)
-        for stream, changed in changes.items():
+        for stream, changed_events in changes.items():
             earlier = self.events_by_stream[stream]
-            valid = [event for event in (*earlier, *changed) if event.position not in withdrawn]
+            valid = [
+                event for event in (*earlier, *changed_events) if event.position not in withdrawn
+            ]
             self.events_by_stream[stream] = (*sorted(valid, key=attrgetter("order")),)
             if not Scorecard.owns(stream) or self._fold_card(stream, earlier, lines):
                 updates[stream] = self.events_by_stream[stream]

@@ -227,8 +227,8 @@ def _typed_late(events: Sequence[AnyRecorded]) -> set[int]:
     late, latest = set(), date.min
     entries = (event for event in events if type(event.facts) is not EnteredInError)
     by_time = attrgetter("first_recorded_at")
-    for _, typed in groupby(sorted(entries, key=by_time), by_time):
-        days = {event.position: day for event in typed if (day := given_day(event))}
+    for _, command in groupby(sorted(entries, key=by_time), by_time):
+        days = {event.position: day for event in command if (day := given_day(event))}
         late |= {position for position, day in days.items() if day < latest}
         latest = max([latest, *days.values()])
     return late
