@@ -87,6 +87,25 @@ class Year:
             status = "GRANTED" if status == "G" else "REFUSED"
             self.add("awards", unit=unit, level=level, status=status, **paper)
 
+    def score_against_leader(self):
+        """Score A against the cluster's best result; units send on two days, one of them later."""
+        self.totals = dict.fromkeys(self.totals)  # They are no longer known.
+        for row in self.tables["criteria"]:
+            is_compared = row["code"] == "A"
+            row.update(
+                {"type": "quantitative", "rule": "leader 100"} if is_compared else {"rule": ""}
+            )
+        days = {unit: december(self.draw.choice([1, 1, 2])) for unit in self.totals}
+        days[max(days)] = december(9)
+        for row in self.tables["self_scores"]:
+            row.update(on=days[row["unit"]], measured="")
+            if row["code"] == "A":
+                row.update(points="", measured=self.draw.randrange(101, 140))
+        for table in ("adjustments", "council_decisions"):
+            rows = self.tables[table]
+            rows[:] = [r for r in rows if r["criterion"] != "A" and r["day"] >= days[r["unit"]]]
+        return self
+
     def facts(self):
         """Return each fact's day, table and row, in the order in which they happened."""
         rows = [(day_of(row), table, row) for table in FACTS for row in self.tables[table]]

@@ -346,13 +346,15 @@ def test_a_row_before_a_loaded_step_is_recorded_in_its_turn(loaded, table, row):
 
 
 @pytest.mark.resting
-def test_a_row_before_a_step_that_no_table_has_is_refused(loaded):
+def test_a_row_goes_before_a_step_that_no_table_has(loaded):
     paper = {"printed": "Hill note 3", "date": "2024-12-09"}
     body = {"criterion": "C", "points": "170", "seen": "175", "reason": "Late", "on": "2024-12-09"}
     body |= {"documents": [paper], "source": paper, "on_behalf_of": "FERN"}
     loaded.act("scorecard.adjust", body, season="2024", unit="GORSE")
     loaded.add("adjustments", "GORSE,C,,160,2024-12-07,Hill note 9,Late,")
-    assert "which a table cannot do. Use «thidua act»" in loaded.refused(*CORRECT)
+    loaded.load()
+    assert [loaded.case("GORSE", day).points for day in (7, 9)] == [870, 880]
+    loaded.records_nothing()
 
 
 @pytest.mark.resting

@@ -4,18 +4,26 @@ import re
 from collections import Counter
 from contextlib import contextmanager
 from hashlib import sha256
+from operator import itemgetter
 
 import psycopg
 import pytest
 
 from bench.calls import counting
+from ledger.acts.series import ActSeries
 from ledger.aggregates.party_organisation import PartyOrganisation
+from ledger.aggregates.scorecard import Scorecard
+from ledger.importing.flat_files import loading
+from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Journal
 from ledger.kernel.events import standing as valid
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import findings_of_season
 from tests.api.office import Web
 from tests.cli.flat_years import FACTS, SIGNED, Year, day_of, december, loader, results
 from tests.conftest import standing
 from tests.faults import killed
+from tests.seeds import rotating
 
 SEEDS = range(2)
 IMPORTER = "import:PNV:STANDING_BODY"
@@ -80,6 +88,78 @@ def test_loading_in_portions_equals_loading_at_once(new_ledger, tmp_path, seed):
         load(year.write(tmp_path / "with a gap", lambda row: row is not gap))
         load(tmp_path / "whole")
         assert story(stand, year) == expected
+
+
+def account(stand, year):
+    """Return the results, each day's totals, the notified totals, the findings and the signals."""
+    ledger, typing = stand.ledger, ("BACKDATED", "OVERRIDE")
+    return (
+        results(stand, year.totals),
+        [
+            {row.unit: row.figure for row in standings(ledger, "2024", "K0", valid_on=day).rows}
+            for day in map(december, range(1, 13))
+        ],
+        {e.stream: e.facts.total for e in valid([*stand.journal.all()]) if "notified" in e.topic},
+        Counter((f.finding, f.unit) for f in findings_of_season(ledger, "2024").findings),
+        Counter(
+            (signal.signal, signal.units, signal.points)
+            for signal in signals(ledger, "2024").signals
+            if signal.signal not in typing
+        ),
+    )
+
+
+@pytest.mark.parametrize("seed", [0, *rotating(range(1, 8))])
+def test_a_formula_gives_one_account_whatever_the_order_of_rows_and_loads(
+    new_ledger, tmp_path, seed
+):
+    year = Year(seed, clusters=1).score_against_leader()
+    with new_ledger() as (stand, load):
+        load(year.write(tmp_path / "in order"))
+        expected = account(stand, year)
+    for rows in year.tables.values():
+        year.draw.shuffle(rows)
+    with new_ledger() as (stand, load):
+        load(year.write(tmp_path / "shuffled"))
+        assert account(stand, year) == expected
+    sent = year.tables["self_scores"]
+    first = max((row for row in sent if row["on"] < december(9)), key=itemgetter("on", "unit"))
+    sent[:] = [row for row in sent if row["unit"] != first["unit"]]
+    with new_ledger() as (stand, load):
+        load(year.write(tmp_path / "with a gap", lambda row: row["unit"] != first["unit"]))
+        load(tmp_path / "shuffled")
+        assert account(stand, year) == expected
+
+
+def test_late_rows_go_before_a_notice_and_a_lock_that_commands_recorded(new_ledger, tmp_path):
+    year, accounts = Year(1, clusters=1), []
+    year.tables["council_decisions"].clear()
+    late = year.draw.sample(year.tables["adjustments"], 3)
+    whole = year.write(tmp_path / "whole")
+    for first in (whole, year.write(tmp_path / "with gaps", lambda row: row not in late)):
+        with new_ledger() as (stand, load):
+            load(first)
+            series = ActSeries(stand.ledger, loading.IMPORTER)
+            head = {"on_behalf_of": "K0U0", "represented": "HEAD", "source": {"printed": "Note"}}
+            table = [
+                {"unit": unit, "opened": card.stage == "SUBMITTED", "completed": True}
+                for unit, card in stand.ledger.states(Scorecard, "2024").items()
+            ]
+            for act, day, fields in (
+                ("cluster.adjust", 13, {"table": table}),
+                (
+                    "cluster.notify-results",
+                    14,
+                    {"addressees": [{"kind": "COUNCIL", "code": "HDTDKT"}]},
+                ),
+                ("cluster.agree-scores", 15, {}),
+            ):
+                series.put(act, season="2024", cluster="K0", on=december(day), **head, **fields)
+            series.record_all((), ())
+            load(whole)
+            accounts.append(account(stand, year))
+    assert accounts[0] == accounts[1]
+    assert len(accounts[0][2]) == len(year.totals)
 
 
 def test_a_fault_in_any_table_records_no_event(new_ledger, tmp_path):

@@ -1,15 +1,20 @@
 """For «record» and the uploads, history does not matter, and two runs at once record once."""
 
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
+from datetime import date
 from random import Random
 from threading import Barrier
 
 import pytest
 
 from ledger.importing.documents.whole_file import WholeFile
+from ledger.inspection.signals.query import signals
 from ledger.kernel.refusals import Invalid, Refused
 from ledger.questions.scoring.reprimands import reprimands
+from ledger.questions.scoring.standings import standings
+from ledger.questions.working_year.calendar import findings_of_season
 from tests.cli import mended_papers as sample
 from tests.cli.issued import dropped, signed_in
 from tests.cli.mended_papers import CLERK, OWN, PAPERS, found, results
@@ -109,6 +114,8 @@ def record(ledger, paper, meant=()):
             for answer in ("co", *meant)
             if answer in question.choices and question.name not in answers
         }
+        if "reason" not in answers and "reason" in (question.name for question in file.unanswered):
+            asked["reason"] = "Theo biên bản"
         assert asked, f"{paper.name}: {file.unanswered} {file.remarks} {file.differences}"
         answers |= asked
 
@@ -145,6 +152,41 @@ def test_any_history_of_files_gives_the_results_of_their_last_versions(postgres,
         for paper in corrections:
             record(stand.ledger, paper, ("correct", "again"))
         assert outcome(stand.ledger) == at_once
+
+
+def account(ledger):
+    """Return each day's totals, the findings and the signals that are not about the typing."""
+    days = (date(2024, 12, day) for day in (9, 10, 12, 13, 19))
+    return (
+        outcome(ledger),
+        [
+            {r.unit: r.figure for r in standings(ledger, "2024", "C1", valid_on=d).rows}
+            for d in days
+        ],
+        Counter((f.finding, f.unit) for f in findings_of_season(ledger, "2024").findings),
+        Counter(
+            (signal.signal, signal.units, signal.points)
+            for signal in signals(ledger, "2024").signals
+            if signal.signal not in {"BACKDATED", "OVERRIDE"}
+        ),
+    )
+
+
+@pytest.mark.parametrize("seed", [0, *rotating(range(1, 8))])
+def test_the_order_of_files_and_of_their_rows_changes_nothing(postgres, founded, seed):
+    draw = Random(seed)  # noqa: S311 — seeded draws are no secrets
+    early = sample.reworded(review(draw), "số 09", "số 07", "13/12", "10/12")
+    papers, accounts = (
+        [reprimand_list(draw), early, minutes(draw), ratings(draw), decision(draw)],
+        [],
+    )
+    shuffled = [paper._replace(rows=draw.sample(paper.rows, len(paper.rows))) for paper in papers]
+    for files in (papers, draw.sample(shuffled, len(shuffled)) if seed else shuffled[::-1]):
+        with standing(postgres, founded) as stand:
+            for paper in files:
+                record(stand.ledger, paper, ("new",))
+            accounts.append(account(stand.ledger))
+    assert accounts[0] == accounts[1]
 
 
 @pytest.mark.parametrize("paper", [sample.RATINGS, sample.DECISION], ids=lambda paper: paper.name)
