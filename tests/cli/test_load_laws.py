@@ -145,6 +145,8 @@ def test_late_rows_go_before_a_notice_and_a_lock_that_commands_recorded(new_ledg
                 {"unit": unit, "opened": card.stage == "SUBMITTED", "completed": True}
                 for unit, card in stand.ledger.states(Scorecard, "2024").items()
             ]
+            meeting = {"meeting": "M1", "kind": "PREPARATORY", "held_on": december(15)}
+            agreed = {"meeting": "M1", "cards": [{"unit": unit} for unit in year.totals]}
             for act, day, fields in (
                 ("cluster.adjust", 13, {"table": table}),
                 (
@@ -152,7 +154,8 @@ def test_late_rows_go_before_a_notice_and_a_lock_that_commands_recorded(new_ledg
                     14,
                     {"addressees": [{"kind": "COUNCIL", "code": "HDTDKT"}]},
                 ),
-                ("cluster.agree-scores", 15, {}),
+                ("meeting.hold", 15, meeting | {"present": [*year.totals], "chair": "K0U0"}),
+                ("cluster.agree-scores", 15, agreed),
             ):
                 series.put(act, season="2024", cluster="K0", on=december(day), **head, **fields)
             series.record_all((), ())

@@ -17,6 +17,7 @@ from starlette.testclient import TestClient
 from ledger.accounts import sessions
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.kernel import patterns
+from ledger.kernel.values import viet
 from ledger.questions.scoring.reprimands import reprimands
 from ledger.questions.working_year.calendar import duties_of_cluster, findings_of_season
 from tests.cli.readme import readme_commands
@@ -189,8 +190,7 @@ def test_reviews_that_are_found_late_go_in_at_their_own_days(run, stand, tmp_pat
     run("record", review_of(tmp_path, 7, "Sen,II,25,Thiếu một sáng kiến"), *anyway)
     run("record", review_of(tmp_path, 11, "Sen,I.1,470,Thiếu chứng từ"), *anyway)
     earlier = review_of(tmp_path, 9, "Sen,I.1,480,Thiếu một khoản")
-    last = run("record", earlier, *anyway, "--dry-run", "--choose", "chon-san-ghi-muon=khong")
-    assert "từ 470,00 thành 480,00" in last
+    assert f"từ {viet(own)} thành 480,00" in run("record", earlier, *anyway, "--dry-run")
     said = run("record", earlier, *anyway)
     assert "[ghi muộn]" in said
     assert line("SEN", "I.1", 8, 9, 11) == [own, 480, 470]

@@ -255,7 +255,8 @@ class FlatLoad:
         self.notes += _notes_on_steep_deductions(comparison, rows, self.events)
         self.notes += _notes_on_unlisted(comparison)
         self.notes += _notes_on_provisional_totals(comparison)
-        self.notes += _notes_on_flagged_awards(self._series.ledger, self.events)
+        awards = _awards(self._series.ledger, self.season)
+        self.notes += _notes_on_flagged_awards(awards, self.events)
         self.notes += (*self.loaded.notices, *self.loaded.remarks)
         if self.events:  # The acts of a series yield no notices, for lack of read models.
             notices = notices_on(preview_ledger(self._stored_ledger), self.events)
@@ -264,9 +265,7 @@ class FlatLoad:
         notes, self.notes = dict.fromkeys(self.notes), []
         for note in notes:
             (self.details if isinstance(note, MinorRemark) else self.notes).append(note)
-        self.awards_against_rules += (
-            award for award in _awards(self._series.ledger, self.season) if award.faults
-        )
+        self.awards_against_rules += (award for award in awards if award.faults)
 
 
 def _unclear_status(table: FileTable, row: FileRow) -> str | None:
@@ -400,17 +399,22 @@ def _notes_on_provisional_totals(comparison: RowComparison) -> Iterator[str]:
             )
 
 
-def _notes_on_flagged_awards(ledger: Ledger, events: Sequence[AnyRecorded]) -> Iterator[str]:
+def _notes_on_flagged_awards(
+    awards: Sequence[AwardTold], events: Sequence[AnyRecorded]
+) -> Iterator[str]:
     """Yield the granted awards that these events leave in doubt."""
-    flags = {(e.stream, e.facts.level): e for e in events if type(e.facts) is AwardReviewFlagged}
-    for (stream, level), event in flags.items():
-        (award,) = ledger.states_of(Award, [stream])
-        flag = event.facts
-        if award.is_granted(level) and award.decisions[level].flags:
-            unit = event.stream.rpartition("/")[2]
+    flags = {
+        (Award.part(event.stream, "unit"), event.facts.level): event.facts
+        for event in events
+        if type(event.facts) is AwardReviewFlagged
+    }
+    # A row dated before the award changes its verdict instead.
+    for award in (award for award in awards if award.review_flagged):
+        if flag := flags.get((award.unit, award.level)):
             yield both(
-                f"{unit}: {flag.words()}",
-                f"{unit}: {flag.level} is flagged for review, because its grounds have changed.",
+                f"{award.unit}: {flag.words()}",
+                f"{award.unit}: {flag.level} is flagged for review, because its grounds have "
+                "changed.",
             )
 
 

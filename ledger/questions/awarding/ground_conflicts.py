@@ -281,7 +281,7 @@ def criteria_version_conflicts(
         "ngày {due}",
         unit=units_of(self_score)[0], day=self_score.on, used=used_issue.on, due=issue_in_force.on,
     )  # fmt: skip
-    advice = phrase("Hãy sửa ngày ghi nhầm ở «Sửa sai», hoặc bỏ rồi ghi lại theo thứ tự ngày")
+    advice = phrase("Hãy sửa ngày ghi nhầm ở «Sửa sai», hoặc chấm lại theo đúng bộ tiêu chí")
     yield _conflict("OUT_OF_ORDER", says, (advice, _VOID), self_score, used_issue, issue_in_force)
 
 
