@@ -145,7 +145,7 @@ def test_late_rows_go_before_a_notice_and_a_lock_that_commands_recorded(new_ledg
                 {"unit": unit, "opened": card.stage == "SUBMITTED", "completed": True}
                 for unit, card in stand.ledger.states(Scorecard, "2024").items()
             ]
-            meeting = {"meeting": "M1", "kind": "PREPARATORY", "held_on": december(15)}
+            meeting = {"meeting": "M1", "kind": "PREPARATORY"}
             agreed = {"meeting": "M1", "cards": [{"unit": unit} for unit in year.totals]}
             for act, day, fields in (
                 ("cluster.adjust", 13, {"table": table}),
