@@ -283,7 +283,7 @@ def test_a_late_paper_that_reveals_a_breach_is_strong_only_if_it_moves_a_place(
 FOR_HEAD = {"by": STANDING, "on_behalf_of": HEAD.body, "source": MINUTES}
 
 
-@pytest.mark.parametrize(("day", "listed"), [(19, ["ANEW"]), (20, []), (21, [])])
+@pytest.mark.parametrize(("day", "listed"), [(19, ["LATE"]), (20, []), (21, [])])
 def test_a_bodys_own_paper_overrides_only_a_notice_of_a_later_day(desk, day, listed):
     desk.notify(on=date(2024, 12, 20))
     desk.adjust("380", "379", on=date(2024, 12, day), **FOR_HEAD)
@@ -296,8 +296,8 @@ def test_a_bodys_own_paper_overrides_only_a_notice_of_a_later_day(desk, day, lis
 def test_a_paper_that_overrides_nothing_does_not_free_its_line_from_the_notice(desk, again):
     desk.notify(on=date(2024, 12, 20))
     desk.adjust("380", "379", on=date(2024, 12, 20), **FOR_HEAD)
-    desk.adjust("379", "378", **again)
-    assert desk.listed() == ["ANEW"]
+    desk.adjust("380" if again else "379", "378", **again)  # the points of its own day
+    assert desk.listed() == ["LATE" if again else "ANEW"]
 
 
 def test_a_bodys_own_paper_is_an_override_once_it_objects(desk):
