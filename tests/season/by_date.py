@@ -50,7 +50,7 @@ def shuffled(documents: Sequence[Document], rng: Random) -> list[Entry]:
     for document in rng.sample(documents, len(documents)):
         if sum(entry.corrects for entry in entries) == TYPOS:
             break
-        if typo := _typo(document, documents, rng):
+        if document.is_correctable and (typo := _typo(document, documents, rng)):
             index = entries.index(Entry(document))
             entries[index] = Entry(document, typo)
             entries.insert(rng.randint(index + 1, len(entries)), Entry(document, corrects=True))
@@ -160,7 +160,10 @@ class Typist:
         """Return a copy with the value that the ledger shows for its day, but for a `wrong` event."""
         act = with_rating_seen(self.ledger, act)
         if wrong and "seen" in act.body:
-            act.body["seen"] = getattr(wrong.facts, "before", None)
+            facts = vars(wrong.facts)
+            is_shown = act.body["seen"] == facts.get("after", facts.get("level"))
+            if wrong.on == act.on or (wrong.on < act.on and is_shown):
+                act.body["seen"] = facts.get("before")
         return act
 
 

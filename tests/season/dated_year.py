@@ -55,12 +55,15 @@ class Document:
         unit: Its subject; None if that is the whole cluster.
         misread: Fields as a typo may have them, if it has a figure or a level to mistype.
         cites: By field, the document whose event it names.
+        is_correctable: False if the council's decision starts from its points. A correction must
+            not change a decision, so it gets no typo.
     """
 
     act: Put
     unit: str | None
     misread: dict[str, Any] = field(default_factory=dict)
     cites: dict[str, Document] = field(default_factory=dict)
+    is_correctable: bool = True
 
     def is_tied_with(self, other: Document) -> bool:
         """Return whether only the order of typing says which of the two came first."""
@@ -194,6 +197,9 @@ class DatedYear:
     def _disagreement(self, unit: str, claimed: int) -> None:
         """Add a unit's disagreement with its cuts, and the meetings and decisions around it."""
         dispute = {"dispute": "YK1"}
+        for document in self.documents:
+            if (document.act.name, document.unit) == ("scorecard.adjust", unit):
+                document.is_correctable = False
         self._add(
             "dispute.raise", unit, self._day(11, 21, 8), _HERE, code="YK1", kind="SCORE",
             unit=unit, criterion=CUT, claimed=claimed, reason="đã gửi đủ minh chứng",

@@ -13,6 +13,7 @@ from ledger.importing.season_files import season_load
 from ledger.inspection.signals.query import signals
 from ledger.journal.journal import Act, Mandate
 from ledger.kernel.actors import Actor
+from ledger.kernel.refusals import Refused
 from ledger.kernel.values import DocumentRef
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.season import world
@@ -105,14 +106,15 @@ def test_an_award_that_an_earlier_release_left_unflagged_is_found_until_it_is_re
         line = load(granted, tmp_path).events[-1]
     (finding,) = moved(granted)
     assert (finding.unit, finding.positions[-1]) == (UNIT, line.position)
-    assert "khi có 962,50 điểm, nay là 740,31 điểm" in finding.says
+    assert "962,50 điểm" in finding.says
+    assert "nay 740,31 điểm" in finding.says
     assert strengths(granted) == ["STRONG"]
 
     by_clerk = {"unit": UNIT}, actor("PNV"), LATER
-    granted.put(
-        "award.flag-review", *by_clerk, **FLAG, because_of=line.position, cause="SCORE_MOVED"
-    )
-    assert len(moved(granted)) == 1
+    with pytest.raises(Refused, match="đã đánh dấu"):  # The flag is worked out on reading.
+        granted.put(
+            "award.flag-review", *by_clerk, **FLAG, because_of=line.position, cause="SCORE_MOVED"
+        )
     granted.put("award.close-review", *by_clerk, **FLAG, reason="giữ nguyên")
     assert moved(granted) == []
 

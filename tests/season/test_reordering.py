@@ -9,7 +9,7 @@ import pytest
 
 from ledger.acts import days, submitting
 from ledger.questions.working_year.findings import conflicts
-from tests.season import around, rewarding
+from tests.season import around, mending, rewarding
 from tests.season.acts import Season
 from tests.season.comparing import compare
 from tests.season.oracle import Put
@@ -33,6 +33,7 @@ def test_the_law_fails_once_neither_guard_nor_finding_names_an_inversion(story, 
     assert in_any_order(*trial) == {"the same results": 1}
 
     monkeypatch.setattr(submitting, "may_be_late", lambda _: False)
+    monkeypatch.setattr(mending, "is_later", lambda *_: False)  # The typist sees today's rating.
     assert in_any_order(*trial) == {"a refusal names the other paper": 1}
 
     monkeypatch.setattr(days, "inversions", lambda _: [])
