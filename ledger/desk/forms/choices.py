@@ -264,13 +264,13 @@ class Choices(FormContext):
                 else _filter_groups(groups, fit.__contains__)
             )
             ready_units = {unit for group in ready for unit in group.names}
-            passed = {
+            passed_units = {
                 unit: unit_name
                 for group in groups
                 for unit, unit_name in group.names.items()
                 if unit not in ready_units and self._takes_late_document(unit)
             }
-            return (*ready, ChoiceGroup(_PASSED, passed)) if passed else ready
+            return (*ready, ChoiceGroup(_PASSED, passed_units)) if passed_units else ready
         if name not in STREAMS and name not in WITHIN_UNIT:
             return tuple(groups)
         ledger, act = self._ledger, self._action.name

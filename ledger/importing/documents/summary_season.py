@@ -763,9 +763,11 @@ class SummarySeason:
 
     def _submit(self, cards: Sequence[_UnitScores], paper: DocumentRef) -> None:
         lines = [{"unit": card.unit, **line} for card in cards for line in _lines(card.self_score)]
+        # The rest of the plan starts from these points, so they must not go before a review.
+        is_resent = any(card.differs for card in cards)
         self.series.put(
             "cluster.submit-scores", season=self.season, cluster=cards[0].cluster, lines=lines,
-            document=paper, on=paper.date,
+            document=paper, on=paper.date, late=False if is_resent else None,
         )  # fmt: skip
         for card in cards:
             self._report(card, f"Tự chấm {_total(card.self_score)}")

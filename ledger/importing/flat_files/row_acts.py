@@ -167,8 +167,8 @@ class RowActs:
         state = self._ledger.state(kind, self._season_code, code)
         if all(event.on <= day for event in state.past):
             return state
-        untouched, moved_ahead, _ = stream_at_day(state.past, day)
-        return kind.folded(state.stream, (*untouched, *moved_ahead))
+        earlier_events, moved_ahead, _ = stream_at_day(state.past, day)
+        return kind.folded(state.stream, (*earlier_events, *moved_ahead))
 
     def _run_command(self, name: str, /, **values: object) -> Receipt:
         """Run a command with those of the values that it accepts."""
