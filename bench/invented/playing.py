@@ -21,7 +21,7 @@ from bench.invented.honest import (
     rosters,
 )
 from bench.season import ADMIN, STANDING, person, write_table
-from ledger.acts.act import ACTIONS
+from ledger.acts.act import ACTIONS, Desk, carry_out, handler_fields, resolve_scope
 from ledger.acts.submitting import put
 from ledger.aggregates.role_binding import RoleBinding
 from ledger.aggregates.scorecard import Layer, Scorecard
@@ -187,7 +187,8 @@ def _review(  # noqa: C901
     addressees = [{"kind": "UNIT", "code": unit} for unit in units]
     addressees.append({"kind": "COUNCIL", "code": _COUNCIL})
     act("12-11", "cluster.notify-results", units=units, addressees=addressees)
-    adjust("12-09", "BACKDATED")
+    if lines := moved("BACKDATED"):
+        _append(ledger, date(int(season), 12, 9), head, season, cluster, lines)
     adjust("12-13", "LATE")
     _mistype(ledger, stories, late=True)
     if not agreed:
@@ -244,6 +245,15 @@ def _put(ledger: Ledger, day: str, by: Actor, act: str, /, *path: str, **body: o
     action = ACTIONS[act]
     request = action.body.model_validate({"on": day, **body})
     put(ledger, act, dict(zip(action.parameters, path, strict=True)), request, by=by)
+
+
+def _append(ledger: Ledger, day: date, by: Actor, season: str, cluster: str, lines: object) -> None:
+    """Store a head's changes behind a later notice, as releases before 0.13.0 did."""
+    action, mandate = ACTIONS["cluster.adjust"], Mandate(by=by, on=day, dated=True)
+    body = action.body.model_validate({"lines": lines, "reason": _REASON, "with_deputy": True})
+    path, fields = {"season": season, "cluster": cluster}, handler_fields(body)
+    scope = resolve_scope(action, ledger, path, fields, mandate)
+    carry_out(action, Desk(ledger, mandate, scope), path, fields)
 
 
 def _acting(unit: str, role: Role = Role.MEMBER) -> Actor:

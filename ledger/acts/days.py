@@ -184,10 +184,7 @@ def with_inversion_check[S: State](
 
 
 def _needs_inversion_check(event: Event, mandate: Mandate) -> bool:
-    """Return whether an event sets a value outside scorecards, and has a date to compare.
-
-    A change of points is accepted out of date order, because it may be a further deduction.
-    """
+    """Return whether an event sets a value outside scorecards, and has a date to compare."""
     sets_other_value = any(not setting.changes_scorecard for setting in event.sets)
     return sets_other_value and bool(mandate.dated or event.happened)
 

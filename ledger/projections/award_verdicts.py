@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from datetime import date
 from functools import cached_property, partial
 from itertools import groupby
-from typing import Any, Protocol, Self
+from typing import Any, Protocol
 
 from ledger.aggregates.award import (
     Award,
@@ -55,7 +55,7 @@ from ledger.projections.entry_keys import entry_keys
 from ledger.projections.history import units_of
 from ledger.projections.inversions import stated_day
 from ledger.projections.projection import kind_of
-from ledger.projections.versions import carried_from, mistaken_positions
+from ledger.projections.versions import carried_from, first_position, mistaken_positions
 from ledger.rulebook.regulation import DEFAULT, Regulation
 
 STEPS = (AwardNominated, AwardProposed, AwardDecided)
@@ -74,7 +74,9 @@ class RejudgedStep(Recorded[Any]):
     late: tuple[int, ...]
 
     @classmethod
-    def of(cls, step: AnyRecorded, facts: Event, first_facts: Event, late: tuple[int, ...]) -> Self:
+    def of(
+        cls, step: AnyRecorded, facts: Event, first_facts: Event, late: tuple[int, ...]
+    ) -> RejudgedStep:
         """Return a copy of `step` that has the data `facts`."""
         changes: dict[str, Any] = {"facts": facts, "first_facts": first_facts, "late": late}
         return cls.model_construct(**vars(step) | changes)
@@ -108,10 +110,10 @@ def counts_for(step: AnyRecorded, event: AnyRecorded) -> bool:
 
     An inspection counts from the day of its opening, even if its entry has a later date.
     """
-    if is_before(event, step):
-        return True
     step_day, began_on = given_day(step), stated_day(event)
-    return bool(step_day and began_on and began_on < step_day)
+    if is_before(event, step) or not (step_day and began_on) or began_on == given_day(event):
+        return is_before(event, step)
+    return (began_on, event.order) < (step_day, step.order)
 
 
 def counts_on(day: date | None, event: AnyRecorded) -> bool:
@@ -305,7 +307,7 @@ class AwardJudge:
         """Return whether an event is a flag that was first recorded with its cause or its grant."""
         if type(event.facts) is not AwardReviewFlagged:
             return False
-        flag = self._by_position.get(min(_all_positions([event])), event)
+        flag = self._by_position.get(first_position(event), event)
         named = map(self._by_position.get, (flag.facts.because_of, flag.facts.decided))
         return any(other and other.act == flag.act for other in named)
 

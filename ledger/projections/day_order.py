@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from datetime import date
 from operator import attrgetter
 
+from ledger.aggregates.scorecard import Scorecard
 from ledger.kernel.events import AnyRecorded
 from ledger.projections.inversions import day_on_paper
 from ledger.projections.versions import first_position
@@ -19,8 +20,13 @@ DayKey = tuple[date, int, int]
 
 
 def given_day(event: AnyRecorded) -> date | None:
-    """Return the day that an event's author or its document gave; None if neither did."""
-    return event.on if event.dated else day_on_paper(event)
+    """Return the day that an event's author or its document gave; None if neither did.
+
+    On a scorecard only the author's day counts, because only that needs the right to insert.
+    """
+    if event.dated:
+        return event.on
+    return None if Scorecard.owns(event.stream) else day_on_paper(event)
 
 
 def is_before(event: AnyRecorded, other: AnyRecorded) -> bool:

@@ -1,14 +1,13 @@
 """Inversions: events that overwrite a value set by an event with a later date (ADR 66).
 
-Folds apply events in recorded order, so an older document that is entered late overrides a newer
-one. Commands reject this when it is certain. Otherwise the author gets a warning ("notice"), or an
+Folds apply events in recorded order, so an older document that is appended overrides a newer one.
+When that is certain, it is inserted instead. Otherwise the author gets a warning ("notice"), or an
 audit "finding" reports it. An event has up to two dates: the one that its author stated, and that
 of its document ("paper"). Each event type declares in `sets` which values it sets.
 
 | The older event                                             | Result                         |
 | ----------------------------------------------------------- | ------------------------------ |
-| has a stated date, and so has the later one                 | refused                        |
-| is appended to a criterion, or closes the scorecard         | notice and finding             |
+| has a stated date, and so has the later one                 | inserted, or else refused      |
 | is older only by its document's date, which may be mistyped | notice and finding             |
 | is already stored, or is restored                           | finding                        |
 | replaces an event without a stated date                     | notice; on a card, a form asks |
@@ -52,11 +51,6 @@ def day_on_paper(recorded: AnyRecorded) -> date | None:
 def days_of(recorded: AnyRecorded) -> tuple[date, ...]:
     """Return an event's author-entered date and its document's date, omitting unknown ones."""
     return (*filter(None, (stated_day(recorded), day_on_paper(recorded))),)
-
-
-def happened_after(recorded: AnyRecorded, day: date) -> bool:
-    """Return whether all of an event's known dates are after `day`. False if none is known."""
-    return min(days_of(recorded), default=day) > day
 
 
 @dataclass

@@ -50,7 +50,6 @@ from tests.acts.dated_papers import (
     deduct,
     determine,
     entry,
-    figure,
     forward,
     graded,
     guide,
@@ -363,7 +362,9 @@ class Trial:
 
     def result(self):
         if self.thing.result is None:  # Flags are worked out on reading.
-            return [a.review_flagged for a in award_register(self.office.stand.ledger, "2024").awards]
+            return [
+                a.review_flagged for a in award_register(self.office.stand.ledger, "2024").awards
+            ]
         return self.thing.result(state(self.office, self.thing.stream))
 
     def findings(self, *codes):

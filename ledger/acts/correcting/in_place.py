@@ -36,7 +36,7 @@ from ledger.acts.correcting.history_rewrite import (
 from ledger.acts.correcting.insertion import agreed_total_warnings
 from ledger.acts.correcting.late_papers import insertion_error
 from ledger.acts.correcting.past_of_day import PastOfDay
-from ledger.acts.correcting.redating import Redating, passed_steps
+from ledger.acts.correcting.redating import Redating, passes_other_steps
 from ledger.acts.correcting.replaying import (
     PastJournal,
     agreed_units_for_replay,
@@ -238,15 +238,16 @@ def correct(
 
     mandate = replace(corrector, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
-    if past_mandate.dated and (steps_passed := passed_steps(ledger, wrong, past_mandate.on)):
+    if past_mandate.dated and passes_other_steps(ledger, wrong, past_mandate.on):
         rewound = PastOfDay(ledger, past_mandate.on, wrong)
         with faults.at():
             corrected_receipt = decide_in(rewound.ledger)
         faults.refuse()
-        redating = Redating(desk, rewound, corrected_receipt, keep_agreed=False)
-        if obstacle := insertion_error(desk, redating.late_events, steps_passed):
-            raise obstacle
+        redating = Redating(desk, rewound, corrected_receipt, keep_agreed=False, corrects=corrects)
         redating.replay()
+        moved_steps = [event for event in redating.events_to_void if event not in wrong]
+        if obstacle := insertion_error(desk, redating.late_events, moved_steps):
+            raise obstacle
         return redating.record(corrects.reason)
     with faults.at():
         event_to_follow, corrected_receipt, writes = _decide_in_place(

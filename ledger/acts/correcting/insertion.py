@@ -19,12 +19,13 @@ from itertools import groupby
 from operator import itemgetter
 from typing import Literal
 
-from ledger.acts.act import Desk
+from ledger.acts.act import Corrects, Desk
 from ledger.acts.correcting.errors import ABOVE_THE_LOCK
 from ledger.acts.correcting.history_rewrite import (
     HistoryRewrite,
     Steps,
     describe_step,
+    is_single_adjustment,
     original_entry_events,
 )
 from ledger.acts.correcting.past_of_day import PastOfDay, StreamAtDay, stream_at_day
@@ -80,9 +81,15 @@ class Insertion(HistoryRewrite):
     """
 
     def __init__(
-        self, desk: Desk, rewound: PastOfDay, receipt: Receipt, *, keep_agreed: bool | None
+        self,
+        desk: Desk,
+        rewound: PastOfDay,
+        receipt: Receipt,
+        *,
+        keep_agreed: bool | None,
+        corrects: Corrects | None = None,
     ) -> None:
-        """Take the `receipt` of the document's dry run on the journal `rewound`."""
+        """Take the `receipt` of the document's dry run on `rewound`, and a correction's options."""
         ledger, scope, mandate, day = desk.ledger, desk.scope, desk.mandate, rewound.first_day
         present, past = PastOfDay(ledger, day), PastOfDay(ledger, day)
         # Share what was read, so that `record` also checks the versions seen by the dry run.
@@ -94,7 +101,11 @@ class Insertion(HistoryRewrite):
             by=mandate.by, on=ledger.today(), command=mandate.command,
             regulation=scope.regulation, rules=scope.rules,
         )  # fmt: skip
-        super().__init__(replace(desk, mandate=today), present, past, keep_size=None)
+        keep_size, keep_stated = (
+            (corrects.keep_size, corrects.keep_stated) if corrects else (None, None)
+        )
+        desk = replace(desk, mandate=today)
+        super().__init__(desk, present, past, keep_size=keep_size, keep_stated=keep_stated)
         self._day, self._rewound, self._keep_agreed = day, rewound, keep_agreed
         self.writes = rewound.writes
         self.notices += receipt.notices
@@ -107,9 +118,9 @@ class Insertion(HistoryRewrite):
         self.late_events = [*map(self._before_later_events, self.late_events)]
 
     @property
-    def involves_rivals(self) -> bool:
-        """Return whether a formula ties the document to later events of other scorecards."""
-        return any(self._rewound.cards[stream].later for stream in self._compared_cards)
+    def rivals_later_events(self) -> Steps:
+        """The later events of the scorecards that a formula ties to the document."""
+        return [r for card in sorted(self._compared_cards) for r in self._rewound.cards[card].later]
 
     def _split(self, stream: str) -> StreamAtDay:
         self._rewound.histories([stream])
@@ -212,7 +223,7 @@ class Insertion(HistoryRewrite):
 
     def _replay_in_turn(self, streams: Sequence[Steps]) -> None:
         """Replay some events of several streams in the order of their days."""
-        steps = _by_day(streams)
+        steps = _merge_by_day(streams)
         for _, command in groupby(steps, original_entry_key(steps)):
             for event in command:
                 self.process_event(event, is_wrong=event in self._rewound.wrong)
@@ -338,7 +349,8 @@ class Insertion(HistoryRewrite):
         try:
             if type(step.facts) is ScoresAgreed and self._should_keep_agreed(step):
                 self._restore_agreed_points(step)
-            return replay_event(step, self._present, self._past)
+            keep_size = bool(self._keep_size) and is_single_adjustment(self._desk.ledger, step)
+            return replay_event(step, self._present, self._past, keep_size=keep_size)
         except LedgerError as error:
             cause = (self._own_events(step.stream) or self.late_events)[-1]
             raise Refused(
@@ -480,7 +492,7 @@ def _has_formula(event: AnyRecorded) -> bool:
     return any(line.computed for line in line_movements(event.facts))
 
 
-def _by_day(streams: Sequence[Steps]) -> list[AnyRecorded]:
+def _merge_by_day(streams: Sequence[Steps]) -> list[AnyRecorded]:
     """Merge the events of several streams by day, keeping the order of each stream."""
     keyed_events = []
     for events in streams:

@@ -16,18 +16,17 @@ from ledger.ledger import Ledger
 from ledger.projections.inversions import stated_day
 
 
-def passed_steps(ledger: Ledger, wrong: Steps, day: date) -> list[AnyRecorded]:
-    """Return the steps on an entry's scorecards that would be on the wrong side of it on `day`."""
+def passes_other_steps(ledger: Ledger, wrong: Steps, day: date) -> bool:
+    """Return whether, on `day`, an entry belongs on the other side of a step of its scorecards."""
     first_by_card = {
         r.stream: r for r in reversed(wrong) if Scorecard.owns(r.stream) and r.on != day
     }
-    return [
-        step
+    return any(
+        (step.on > day) == (step.order < first.order)
         for stream, first in first_by_card.items()
         for step in standing(ledger.journal.history(stream))
         if step not in wrong and step.facts.nature != "DERIVED" and (stated_day(step) or day) != day
-        if (step.on > day) == (step.order < first.order)
-    ]
+    )
 
 
 class Redating(Insertion):

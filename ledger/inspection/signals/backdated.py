@@ -1,8 +1,9 @@
 """The signal BACKDATED: points changed after a result was notified, but dated before that.
 
-A signal points inspectors to suspicious scoring. Example: a unit is notified of its result on
-10 December, and afterwards an adjustment dated 5 December is recorded. Changes that were wholly
-taken back are ignored. The "stake" is what the other points decide: an award, a rank or nothing.
+A signal points inspectors to suspicious scoring. Example: a notice is recorded on 10 December
+without a date of its own, and then an adjustment dated 5 December. Before a dated notice such a
+change is inserted instead, except in older ledgers. Changes that were wholly taken back are
+ignored. The "stake" is what the other points decide: an award, a rank or nothing.
 
 Only the order of journal positions counts, never the delay until recording: in a season that is
 entered afterwards, every event is late.
@@ -72,19 +73,18 @@ def _became_decisive_later(
 ) -> bool:
     """Return whether `changes` altered no unit's outcome, but later points altered `unit`'s.
 
-    An outcome is the awards that a unit may get or got. A step is a command in its history, and
-    has a `corrector` if it corrected an earlier entry.
+    An outcome is the awards that a unit may get or got. A step is a command in its history.
     """
     positions = {change.position for change in changes}
-    is_overtaken = False
-    for history in record.outcomes.values():
-        for step in (step for step in history.steps if step.changed_outcome):
-            if not step.corrector and positions & {*map(record.current_position, step.events)}:
-                return False
-            if history.unit == unit and step.position > max(positions):
-                sets_points = any(line_movements(event.facts) for event in step.events)
-                is_overtaken |= sets_points or step.corrector is not None
-    return is_overtaken
+    steps = (step for history in record.outcomes.values() for step in history.steps)
+    if any(
+        step.changed_outcome and positions & {r.position for r in step.events} for step in steps
+    ):
+        return False
+    history = record.outcomes.get(unit)
+    later_steps = (step for step in (history.steps if history else ()) if step.changed_outcome)
+    later_events = (r for step in later_steps for r in step.events if r.position > max(positions))
+    return any(line_movements(event.facts) for event in later_events)
 
 
 def _was_notified(record: ClusterRecord, change: AnyRecorded, notice: AnyRecorded) -> bool:

@@ -147,6 +147,8 @@ class _Snapshot(NamedTuple):
     """All signals and findings; they count if rewriting the past ends them."""
     known_year: SeasonSnapshot | None
     notified_units: Collection[str]
+    upheld: Mapping[object, OverrideEffect]
+    """The changes to a grant's grounds that count as reviewed, by unit and day."""
 
     @property
     def points(self) -> dict[str, object]:
@@ -321,13 +323,20 @@ def _minor_removals(
     first, last = (
         snapshot_at(reckoning, season, span.cluster, on, position) for position in span.chain_span
     )
-    if not (removed_keys := first.minor.keys() - last.minor.keys()):
+    removed_keys = first.minor.keys() - last.minor.keys()
+    # A ground that is dated before a closed review counts as reviewed, although nobody saw it.
+    upheld_keys = last.upheld.keys() - first.upheld.keys()
+    if not (removed_keys or upheld_keys):
         return []
     before, after = (
         snapshot_at(reckoning, season, span.cluster, on, position) for position in span.command_span
     )
     removed_keys -= after.minor.keys() | before.removable.keys()
-    return [effect for key, effect in before.minor.items() if key in removed_keys]
+    upheld_keys -= before.upheld.keys()
+    return [
+        *(effect for key, effect in before.minor.items() if key in removed_keys),
+        *(effect for key, effect in after.upheld.items() if key in upheld_keys),
+    ]
 
 
 def _other_findings(all_findings: Sequence[Finding]) -> dict[object, OverrideEffect]:
@@ -451,7 +460,13 @@ def snapshot_at(
     cards = (history for stream, history in histories.items() if Scorecard.owns(stream))
     notices = (r for card in cards for r in standing(card) if type(r.facts) is ResultNotified)
     notified_units = {Scorecard.part(notice.stream, "unit") for notice in notices}
-    return _Snapshot(outcomes, removable, rules, minor, past.now if past else None, notified_units)
+    upheld: dict[object, OverrideEffect] = {
+        (finding.unit, finding.arose_on): _removal("FINDING", finding, Gravity.AWARDS)
+        for finding in all_findings
+        if finding.code == "MOVED_AFTER_AWARD" and finding.cured_on
+    }
+    known_year = past.now if past else None
+    return _Snapshot(outcomes, removable, rules, minor, known_year, notified_units, upheld)
 
 
 def _replay_day(reckoning: Reckoning, year: Season, season: str, cluster: str, on: date) -> date:

@@ -30,7 +30,7 @@ from ledger.projections.history import units_of
 from ledger.projections.rosters import rosters
 from ledger.questions.answer import Answer, Moment, cut_view, unknown_season
 from ledger.questions.inspecting.document import units_citing
-from ledger.questions.inspecting.overrides import Override
+from ledger.questions.inspecting.overrides import Override, changes_in
 from ledger.questions.inspecting.signatures import cited_pdfs
 from ledger.questions.organising.season_streams import season_of, season_partitions
 from ledger.questions.supposing.previews import before_and_after, unit_of
@@ -164,13 +164,23 @@ def previewed_signals_by_season(
             if signal.key not in sizes
             or (_size(signal) > sizes[signal.key] and signal.positions[-1] >= events[0].position)
         ]
-        strong_before = {change.entry for change in _strong_changes(before, season, today, streams)}
-        overrides = [
+        first = events[0].position
+        strong = [
             change
-            for change in _strong_changes(after, season, today, streams)
-            if change.entry not in strong_before
-            and (own_overrides or change.event.position < events[0].position)
+            for change in changes_in(after, season, streams, with_late=True)
+            if _is_touched_from(change, first)
+            and (own_overrides or change.event.position < first)
+            and is_strong(after, change, today)
         ]
+        older_entries = {change.entry for change in strong if change.event.position < first}
+        strong_before = {
+            change.entry
+            for change in (
+                changes_in(before, season, streams, with_late=True) if older_entries else ()
+            )
+            if change.entry in older_entries and is_strong(before, change, today)
+        }
+        overrides = [change for change in strong if change.entry not in strong_before]
         by_key = {
             signal.key: signal
             for signal in (*override_signals(after, overrides, today, strong_signals), *raised)
@@ -202,11 +212,10 @@ def _strong_signals(
     return [signal for signal in signals_in(reckoning, record) if signal.strength == "STRONG"]
 
 
-def _strong_changes(
-    reckoning: Reckoning, season: str, on: date, streams: Collection[str]
-) -> list[Override]:
-    changes = weighed_changes(reckoning, season, on, streams)
-    return [change for change in changes if is_strong(reckoning, change, on)]
+def _is_touched_from(change: Override, first: int) -> bool:
+    """Return whether events from a position on make a change, correct it or object to it."""
+    ends = (max(span.chain_span + (span.reentry_span or ())) for span in change.spans)
+    return max((change.event.position, *ends, *(r.position for r in change.objections))) >= first
 
 
 def _size(signal: SignalView) -> tuple[Decimal, int]:

@@ -29,7 +29,6 @@ from ledger.kernel.events import AnyRecorded, standing
 from ledger.projections.cluster_result import ClusterResult, cluster_result
 from ledger.projections.day_order import in_day_order
 from ledger.projections.rosters import rosters
-from ledger.projections.versions import FactVersions
 from ledger.questions.awarding.outcomes import OutcomeHistory, cluster_outcomes
 from ledger.questions.inspecting.corrections import acts_with_reason
 from ledger.questions.scoring.reprimand_states import Listed, listed_reprimands
@@ -114,14 +113,6 @@ class ClusterRecord:
             other_changes = {change.position for change in unit.changes if not change.is_deduction}
             positions |= at_tariff - other_changes
         return positions
-
-    def current_position(self, event: AnyRecorded) -> int:
-        """Return the position of an event's current version, after any corrections."""
-        return self._versions.latest_version(event).position
-
-    @cached_property
-    def _versions(self) -> FactVersions:
-        return FactVersions(r for history in self.histories.values() for r in history)
 
 
 @dataclass(frozen=True)

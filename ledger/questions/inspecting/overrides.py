@@ -265,15 +265,6 @@ def changes_by(reckoning: Reckoning, act: Sequence[AnyRecorded]) -> list[Overrid
     return [change for change in changes if change.event.position in positions]
 
 
-def clerical_entry_keys(reckoning: Reckoning, season: str, cluster: str) -> set[object]:
-    """Return the entry keys of a cluster's clerical overrides and plain corrections."""
-    return {
-        change.entry
-        for change in _cluster_changes(reckoning, season, cluster)
-        if change.is_clerical and not change.is_only_late
-    }
-
-
 @reckoned
 def _objections(reckoning: Reckoning) -> Mapping[object, tuple[AnyRecorded, ...]]:
     """Return the valid objections, grouped by the command that they contest."""
