@@ -13,11 +13,12 @@ from decimal import Decimal
 
 from ledger.aggregates.reprimand import ReprimandDocument
 from ledger.demo.invented_scores import invent_self_scores
-from ledger.demo.persons import OFFICER, as_leader
+from ledger.demo.persons import CLERK, OFFICER, as_leader
 from ledger.demo.places import RUNNING_SEASON
 from ledger.demo.running import OFFICES, RAISED_LATE, document_of_today, with_members
 from ledger.demo.signed_files import with_signed_file
 from ledger.demo.steps import DemoSeeder, days_ago, paper
+from ledger.kernel.actors import Actor
 from ledger.kernel.values import DocumentRef, viet_day
 
 HEAD = as_leader(OFFICES.head)
@@ -93,12 +94,13 @@ def own_unit(seeder: DemoSeeder) -> None:
 
 @days_ago(13)
 def backdate_a_change(seeder: DemoSeeder) -> None:
-    """Raise a unit over a threshold after the results were announced, with an earlier day."""
+    """Have the clerk enter, after the notice, an earlier raise of a unit over a threshold."""
     day = seeder.on - timedelta(3)
     report = paper(f"Báo cáo bổ sung mẫu số 27/BC ngày {viet_day(day)}")
     _adjust_points(
-        seeder, RAISED_LATE, "I.3", 6, "Bổ sung minh chứng về chỉ tiêu chuyên môn", report, on=day
-    )
+        seeder, RAISED_LATE, "I.3", 6, "Bổ sung minh chứng về chỉ tiêu chuyên môn", report,
+        actor=CLERK.actor(), on=day, on_behalf_of=HEAD.body, represented=HEAD.role, source=report,
+    )  # fmt: skip
 
 
 def _adjust_points(
@@ -108,6 +110,7 @@ def _adjust_points(
     delta: int,
     reason: str,
     document: DocumentRef,
+    actor: Actor = HEAD,
     **fields: object,
 ) -> None:
     """Have the Head change an office's self-score on the criterion `line` by `delta` points.
@@ -117,6 +120,6 @@ def _adjust_points(
     (member,) = with_members(OFFICES, unit).members
     before = invent_self_scores(OFFICES, member)[line].quantize(Decimal("0.01"))
     seeder.put(
-        "scorecard.adjust", f"{RUNNING_SEASON}/{unit}", HEAD, criterion=line, seen=before,
+        "scorecard.adjust", f"{RUNNING_SEASON}/{unit}", actor, criterion=line, seen=before,
         points=before + delta, reason=reason, documents=(document,), with_deputy=True, **fields,
     )  # fmt: skip

@@ -128,9 +128,9 @@ class Reckoning:
         A `@reckoned` function may call this, because no later event changes what it reads there.
         """
         if position > self.cut.position:  # the position of an event added by `supposing`
-            added = [event for events in self._added_events.values() for event in events]
-            earlier = [event for event in added if event.position <= position]
-            return self.supposing(earlier) if len(earlier) < len(added) else self
+            added_events = [event for events in self._added_events.values() for event in events]
+            earlier = [event for event in added_events if event.position <= position]
+            return self.supposing(earlier) if len(earlier) < len(added_events) else self
         other = self.supposing()
         other._until = position  # noqa: SLF001 — of this class
         return other

@@ -110,7 +110,8 @@ def counts_for(step: AnyRecorded, event: AnyRecorded) -> bool:
 
     An inspection counts from the day of its opening, even if its entry has a later date.
     """
-    step_day, began_on = given_day(step), stated_day(event)
+    step_day = given_day(step)
+    began_on = stated_day(event)
     if is_before(event, step) or not (step_day and began_on) or began_on == given_day(event):
         return is_before(event, step)
     return (began_on, event.order) < (step_day, step.order)
@@ -188,7 +189,7 @@ class AwardJudge:
         return Award.stream_id(self.season, self.unit)
 
     @cached_property
-    def _stored(self) -> Sequence[AnyRecorded]:
+    def _stored_events(self) -> Sequence[AnyRecorded]:
         return self.histories.get(self._stream, ())
 
     @cached_property
@@ -237,33 +238,40 @@ class AwardJudge:
         A flag that was never stored has the position of its cause. If all of this changes nothing,
         the result is the stored history, voided events included.
         """
-        valid = standing(self._stored)
-        judged: list[AnyRecorded] = []
-        seen: set[int] = set()  # the grounds that a grant or a flag has taken into account
+        valid = standing(self._stored_events)
+        judged_events: list[AnyRecorded] = []
+        seen_positions: set[int] = (
+            set()
+        )  # the grounds that a grant or a flag has taken into account
         award, has_changed = Award(stream=self._stream), False
         for event in (*_by_day([r for r in valid if not self._is_automatic_flag(r)]), None):
             if any(map(award.is_granted, award.decisions)):
-                for change in self._changes(seen, until=event):
-                    judged += self._flags(award, seen, change)
-                    seen.update(ground.position for ground in change)
-                    award = Award.folded(self._stream, judged)
+                for change in self._changes(seen_positions, until=event):
+                    judged_events += self._flags(award, seen_positions, change)
+                    seen_positions.update(ground.position for ground in change)
+                    award = Award.folded(self._stream, judged_events)
             if event is None:
                 break
             is_step = type(event.facts) in STEPS
-            judged.append(self._step(event, award, is_stale=has_changed) if is_step else event)
-            has_changed |= judged[-1] is not event
-            award = award.after(judged[-1]).but(past=tuple(judged))
+            judged_events.append(
+                self._step(event, award, is_stale=has_changed) if is_step else event
+            )
+            has_changed |= judged_events[-1] is not event
+            award = award.after(judged_events[-1]).but(past=tuple(judged_events))
             if type(event.facts) is AwardDecided and event.facts.outcome == "GRANTED":
-                seen.update(r.position for r in self._valid_grounds if counts_for(event, r))
-        is_as_stored = [*map(id, judged)] == [*map(id, valid)]
-        return self._stored if is_as_stored else tuple(judged)
+                seen_positions.update(
+                    r.position for r in self._valid_grounds if counts_for(event, r)
+                )
+        is_as_stored = [*map(id, judged_events)] == [*map(id, valid)]
+        return self._stored_events if is_as_stored else tuple(judged_events)
 
     # Steps
 
     def _step(self, step: AnyRecorded, award: Award, *, is_stale: bool) -> AnyRecorded:
         """Return a step with the verdict of its day. `award` is the state just before it."""
-        facts, day, counts = step.facts, given_day(step), partial(counts_for, step)
-        own_events = [r for r in self._stored if type(r.facts) is not AwardReviewFlagged]
+        facts, day = step.facts, given_day(step)
+        counts = partial(counts_for, step)
+        own_events = [r for r in self._stored_events if type(r.facts) is not AwardReviewFlagged]
         sources = {**self._grounds, self._stream: own_events}
         if facts.verdict.headline == "DOWNGRADED":
             sources = {**self.ranking.histories(day), **sources}
@@ -288,8 +296,12 @@ class AwardJudge:
 
     def _first_version(self, step: AnyRecorded) -> AnyRecorded:
         """Return the oldest version of a step that was about the same award."""
-        replaced = step.corrects.replaced if step.corrects else ()
-        versions = (r for r in self._stored if r.position in replaced and r.subject == step.subject)
+        earlier_versions = step.corrects.replaced if step.corrects else ()
+        versions = (
+            r
+            for r in self._stored_events
+            if r.position in earlier_versions and r.subject == step.subject
+        )
         return next(versions, step)
 
     # Review flags (R-27)
@@ -300,7 +312,7 @@ class AwardJudge:
 
     @cached_property
     def _by_position(self) -> dict[int, AnyRecorded]:
-        histories = (*self._grounds.values(), self._stored)
+        histories = (*self._grounds.values(), self._stored_events)
         return {event.position: event for history in histories for event in history}
 
     def _is_automatic_flag(self, event: AnyRecorded) -> bool:
@@ -308,15 +320,17 @@ class AwardJudge:
         if type(event.facts) is not AwardReviewFlagged:
             return False
         flag = self._by_position.get(first_position(event), event)
-        named = map(self._by_position.get, (flag.facts.because_of, flag.facts.decided))
-        return any(other and other.act == flag.act for other in named)
+        named_events = map(self._by_position.get, (flag.facts.because_of, flag.facts.decided))
+        return any(other and other.act == flag.act for other in named_events)
 
-    def _changes(self, seen: set[int], until: AnyRecorded | None) -> list[list[AnyRecorded]]:
+    def _changes(
+        self, seen_positions: set[int], until: AnyRecorded | None
+    ) -> list[list[AnyRecorded]]:
         """Return by day the unseen grounds before an event, grouped by the entry that made them."""
         grounds = [
             event
             for event in self._valid_grounds
-            if event.position not in seen and (until is None or counts_for(until, event))
+            if event.position not in seen_positions and (until is None or counts_for(until, event))
         ]
         entry_of = entry_keys(grounds)
 
@@ -326,16 +340,16 @@ class AwardJudge:
         return [[*change] for _, change in groupby(in_day_order(grounds), origin)]
 
     def _flags(
-        self, award: Award, seen: set[int], change: Sequence[AnyRecorded]
+        self, award: Award, seen_positions: set[int], change: Sequence[AnyRecorded]
     ) -> Iterator[AnyRecorded]:
         """Yield a flag on each grant whose verdict a change alters so that it needs a review."""
-        cause, known = change[0], seen | {event.position for event in change}
+        cause, known_positions = change[0], seen_positions | {event.position for event in change}
         day = given_day(cause)
         grounds = {event.position for event in self._valid_grounds}
 
         def counts(event: AnyRecorded) -> bool:
             if event.position in grounds:
-                return event.position in known
+                return event.position in known_positions
             return counts_for(change[-1], event)
 
         new_case = self.case(counts, cause.on)
@@ -347,7 +361,7 @@ class AwardJudge:
             # After a flag even an improvement is flagged, because that can close it.
             if not (grant.moved or needs_review(level, grant.verdict, now, rules)):
                 continue
-            old_case = self.case(lambda event: event.position in seen, cause.on)
+            old_case = self.case(lambda event: event.position in seen_positions, cause.on)
             if not now.differs(verdict_to_record(old_case, level, award, rules, higher)):
                 continue
             facts = award.flag_review(
@@ -365,18 +379,20 @@ class AwardJudge:
         causes, grants = _all_positions(change), _all_positions([grant])
         twins = {
             event.position: event
-            for event in self._stored
+            for event in self._stored_events
             if type(event.facts) is AwardReviewFlagged
             and event.facts.because_of in causes
             and event.facts.decided in grants
         }
-        valid = standing(self._stored)
+        valid = standing(self._stored_events)
         if twin := next((event for event in valid if event.position in twins), None):
-            stored = twin.facts
-            if _is_same(stored.before, facts.before) and _is_same(stored.after, facts.after):
+            stored_flag = twin.facts
+            if _is_same(stored_flag.before, facts.before) and _is_same(
+                stored_flag.after, facts.after
+            ):
                 return twin
             return twin.model_copy(update={"facts": facts})
-        for event in self._stored:
+        for event in self._stored_events:
             is_declared = type(event.facts) is EnteredInError and not event.corrects
             if is_declared and event.facts.position in twins and not event.causation:
                 return None
@@ -393,15 +409,15 @@ class AwardJudge:
 def _by_day(events: Sequence[AnyRecorded]) -> list[AnyRecorded]:
     """Return an award's events by day, but none ahead of an earlier entry that it builds on."""
     keys = day_keys(events)
-    ordered: list[AnyRecorded] = []
+    ordered_events: list[AnyRecorded] = []
     for event in events:
-        index = len(ordered)
-        while index and keys[event.position] < keys[(other := ordered[index - 1]).position]:
+        index = len(ordered_events)
+        while index and keys[event.position] < keys[(other := ordered_events[index - 1]).position]:
             if _builds_on(event, other):
                 break
             index -= 1
-        ordered.insert(index, event)
-    return ordered
+        ordered_events.insert(index, event)
+    return ordered_events
 
 
 def _builds_on(event: AnyRecorded, earlier: AnyRecorded) -> bool:
@@ -474,17 +490,19 @@ def find_late_entries(
     changed_grounds = {*old_verdict.positions} ^ {*verdict.positions}
     decisive, others = list[int](), list[int]()
     for stream, history in sources.items():
-        counted = {r.position for r in history if r.position < first.position}
-        counted &= {r.position for r in history if counts_for(first, r)}
+        counted_positions = {r.position for r in history if r.position < first.position}
+        counted_positions &= {r.position for r in history if counts_for(first, r)}
         wrong = mistaken_positions(history)
         entries = []
         for event in history:
             if event.position <= first.position or event.position in wrong or carried_from(event):
                 continue
             if type(event.facts) is EnteredInError:
-                is_late = not event.corrects and event.facts.position in counted
+                is_late = not event.corrects and event.facts.position in counted_positions
             else:
-                is_late = counts_for(step, event) or bool(counted & _all_positions([event]))
+                is_late = counts_for(step, event) or bool(
+                    counted_positions & _all_positions([event])
+                )
             if is_late:
                 entries.append(event)
         if Scorecard.owns(stream):

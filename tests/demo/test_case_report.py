@@ -91,7 +91,7 @@ def test_the_running_season_has_strong_signals_to_find(ledger):
         if s.strength == "STRONG"
     }
     assert strong >= {
-        ("OWN_UNIT", "PB-12"), ("BACKDATED", "PB-04"), ("TWICE", "PB-07"),
+        ("OWN_UNIT", "PB-12"), ("OVERRIDE", "PB-04"), ("TWICE", "PB-07"),
         ("SAME_FILE", "PB-06", "PB-08"),
     }  # fmt: skip
 

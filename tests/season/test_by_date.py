@@ -16,7 +16,7 @@ from tests.season.playing import told
 from tests.season.verifying import figures_add_up
 
 SEEDS = range(1, 31)
-IN_CI = (2, 3, 4)
+IN_CI = {1, 2, 3}
 
 
 @pytest.fixture(scope="module")

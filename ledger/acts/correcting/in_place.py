@@ -238,14 +238,17 @@ def correct(
 
     mandate = replace(corrector, regulation=scope.regulation, rules=scope.rules)
     desk = replace(desk, mandate=mandate, scope=replace(scope, act=action.name))
-    if past_mandate.dated and passes_other_steps(ledger, wrong, past_mandate.on):
+    wrong_positions = {event.position for event in wrong}
+    if past_mandate.dated and passes_other_steps(desk, wrong, past_mandate.on):
         rewound = PastOfDay(ledger, past_mandate.on, wrong)
         with faults.at():
             corrected_receipt = decide_in(rewound.ledger)
         faults.refuse()
         redating = Redating(desk, rewound, corrected_receipt, keep_agreed=False, corrects=corrects)
         redating.replay()
-        moved_steps = [event for event in redating.events_to_void if event not in wrong]
+        moved_steps = [
+            event for event in redating.events_to_void if event.position not in wrong_positions
+        ]
         if obstacle := insertion_error(desk, redating.late_events, moved_steps):
             raise obstacle
         return redating.record(corrects.reason)
@@ -257,6 +260,7 @@ def correct(
             decide_in,
             present,
             past_mandate.on if past_mandate.dated else None,
+            only_reads_cards="late" not in action.body.model_fields,
         )
     faults.refuse()
 
@@ -267,7 +271,6 @@ def correct(
     rewriting.queue_corrections(
         wrong, corrected_receipt.events, event_to_follow, keep_files=bool(corrects.keep_files)
     )
-    wrong_positions = {event.position for event in wrong}
     for _, steps in groupby(later, original_entry_key(later)):
         for step in steps:
             rewriting.process_event(step, is_wrong=step.position in wrong_positions)
@@ -359,6 +362,8 @@ def _decide_in_place(
     decide: Callable[[Ledger], Receipt],
     present: PastJournal,
     day: date | None,
+    *,
+    only_reads_cards: bool,
 ) -> tuple[AnyRecorded | None, Receipt, Any]:
     """Run the corrected command at the wrong entry's position and on `day`, recording nothing.
 
@@ -368,9 +373,11 @@ def _decide_in_place(
     """
     first = wrong[0]
     past = PastJournal(ledger, without={event.position for event in wrong})
+    if day and only_reads_cards:
+        past = PastOfDay(ledger, day, wrong)
     past.base_histories = present.base_histories
     past.go_to(first)
-    past.day = day
+    past.day, past.card_cursors = day, {event.stream: event.order for event in reversed(wrong)}
     _backdate_role(past, first_entry(ledger, first))
     try:
         return None, decide(past.ledger), past.writes

@@ -143,23 +143,26 @@ class Insertion(HistoryRewrite):
             return False
         by_day = (*split.untouched, *split.moved_ahead, *own_events, *split.later)
         if_appended = (*standing(self._rewound.base_histories[stream]), *own_events)
-        one, other = (kind.folded(stream, order).but(version=0) for order in (by_day, if_appended))
-        return one != other or any(found.older in own_events for found in inversions(if_appended))
+        state_by_day, other = (
+            kind.folded(stream, order).but(version=0) for order in (by_day, if_appended)
+        )
+        return state_by_day != other or any(
+            inversion.older in own_events for inversion in inversions(if_appended)
+        )
 
     def _cards_compared(self) -> set[str]:
         """Return the scorecards whose formulas may give other points because of the document."""
-        desk, streams = replace(self._desk, ledger=self._rewound.ledger), set[str]()
+        desk = replace(self._desk, ledger=self._rewound.ledger)
+        streams = set[str]()
         for stream in filter(Scorecard.owns, self._streams):
-            untouched, moved_ahead, later = self._split(stream)
+            split = self._split(stream)
             own_events = self._own_events(stream)
             before, after, last = (
-                Scorecard.folded(stream, (*untouched, *moved_ahead, *more))
-                for more in ((), own_events, (*own_events, *later))
+                Scorecard.folded(stream, (*split.untouched, *split.moved_ahead, *tail))
+                for tail in ((), own_events, (*own_events, *split.later))
             )
-            replayed_events = (*moved_ahead, *later)
-            is_recomputed = any(
-                r.facts.nature == "DERIVED" or _has_formula(r) for r in replayed_events
-            )
+            steps = (*split.moved_ahead, *split.later)
+            is_recomputed = any(r.facts.nature == "DERIVED" or has_formula(r) for r in steps)
             if last.has_relative_criteria and (
                 is_recomputed or before.achievements() != after.achievements()
             ):
@@ -177,9 +180,8 @@ class Insertion(HistoryRewrite):
             return event
         # Events that were inserted before share a position, and sort there as they are stored.
         earlier = [r.stands_at for split in splits for r in split.untouched[-1:]]
-        own_earlier = (
-            r.stands_at for s in {stream, event.stream} for r in self._split(s).untouched
-        )
+        own_splits = map(self._split, {stream, event.stream})
+        own_earlier = (r.stands_at for split in own_splits for r in split.untouched)
         place = max(min(places) - (min(places) not in earlier), 1, *own_earlier)
         if event.stands_at <= place:
             return event
@@ -224,9 +226,10 @@ class Insertion(HistoryRewrite):
     def _replay_in_turn(self, streams: Sequence[Steps]) -> None:
         """Replay some events of several streams in the order of their days."""
         steps = _merge_by_day(streams)
+        wrong_positions = {event.position for event in self._rewound.wrong}
         for _, command in groupby(steps, original_entry_key(steps)):
             for event in command:
-                self.process_event(event, is_wrong=event in self._rewound.wrong)
+                self.process_event(event, is_wrong=event.position in wrong_positions)
                 self._passed_positions.add(event.position)
             self.recompute()
 
@@ -240,9 +243,9 @@ class Insertion(HistoryRewrite):
 
     def _require_others_possible(self) -> None:
         """Refuse if the document rules out a later event of its own kind that stays as stored."""
-        appended = [r for r in self.late_events if r.stream not in self._past.rewritten]
-        kinds = {kind_of(event.stream) for event in appended}
-        keys = set[str]().union(*(keys_affected_by(self._desk.ledger, r) for r in appended))
+        appended_events = [r for r in self.late_events if r.stream not in self._past.rewritten]
+        kinds = {kind_of(event.stream) for event in appended_events}
+        keys = set[str]().union(*(keys_affected_by(self._desk.ledger, r) for r in appended_events))
         for step in self._rewound.hidden_events():
             is_related = kind_of(step.stream) in kinds and mentions_any_key(step, keys)
             if is_related and step.stream not in self._past.rewritten:
@@ -271,8 +274,8 @@ class Insertion(HistoryRewrite):
             and event.position not in ahead
         }
         preceding = [event for event in copies if event.position not in following]
-        added = {event.position: event for event in self.new_events}
-        own_events = [added.get(event.position, event) for event in self.late_events]
+        by_position = {event.position: event for event in self.new_events}
+        own_events = [by_position.get(event.position, event) for event in self.late_events]
         self.new_events = [*preceding, *own_events, *following.values()]
 
     def record(self, reason: str | None = None) -> Receipt:
@@ -335,7 +338,7 @@ class Insertion(HistoryRewrite):
             is_computed = Scorecard.owns(step.stream)
             return old if is_computed and not by_day else self._replay_derived(step)
         # Any author may cause a recomputation, which then follows a rival's event as it is.
-        is_recomputed = _has_formula(step) and self._desk.mandate.by.role in ABOVE_THE_LOCK
+        is_recomputed = has_formula(step) and self._desk.mandate.by.role in ABOVE_THE_LOCK
         if not (by_day and (step.stream in self._past.rewritten or is_recomputed)):
             return old
         if self._is_redundant(step):
@@ -487,7 +490,7 @@ def _stream_changed_by(event: AnyRecorded) -> str:
     return event.stream
 
 
-def _has_formula(event: AnyRecorded) -> bool:
+def has_formula(event: AnyRecorded) -> bool:
     """Return whether an event sets points that a formula computed."""
     return any(line.computed for line in line_movements(event.facts))
 

@@ -39,11 +39,10 @@ def stream_at_day(valid: Steps, day: date, wrong: Steps = ()) -> StreamAtDay:
 
     If the document replaces `wrong` events, nothing is `untouched` from those on.
     """
-    since, wrong_positions = min([day, *(r.on for r in wrong)]), {r.position for r in wrong}
-    touched = (
-        n for n, r in enumerate(valid) if is_later(r, since) or r.position in wrong_positions
-    )
-    split = next(touched, len(valid))
+    since = min([day, *(event.on for event in wrong)])
+    wrong_positions = {event.position for event in wrong}
+    is_touched = [is_later(r, since) or r.position in wrong_positions for r in valid]
+    split = is_touched.index(True) if any(is_touched) else len(valid)
     ahead, later = list[AnyRecorded](), list[AnyRecorded]()
     for event in valid[split:]:
         references = {*positions_named(event.facts)}
@@ -98,13 +97,12 @@ class PastOfDay(PastJournal):
             return super()._events_before(stream, history)
         if stream not in self.cards:
             self.cards[stream] = stream_at_day(standing(history), self.first_day, self.wrong)
-        untouched, moved_ahead, later = self.cards[stream]
+        first_events, moved_ahead, later = self.cards[stream]
         if self.passed_positions is not None:
-            passed_events = (
-                r for r in (*moved_ahead, *later) if r.position in self.passed_positions
-            )
-            return (*untouched, *passed_events)
-        earlier = (*untouched, *(r for r in moved_ahead if r.position not in self._without))
+            steps = (*moved_ahead, *later)
+            passed_events = (r for r in steps if r.position in self.passed_positions)
+            return (*first_events, *passed_events)
+        earlier = (*first_events, *(r for r in moved_ahead if r.position not in self._without))
         return (*earlier, *self._implied_opening(stream, earlier, later))
 
     def _implied_opening(self, stream: str, earlier: Steps, later: Steps) -> Steps:

@@ -7,25 +7,41 @@ The wrong events are voided, and the right ones go in at their day as a late doc
 from collections.abc import Iterator
 from datetime import date
 
+from ledger.acts.act import Desk
 from ledger.acts.correcting.history_rewrite import HistoryRewrite, Steps
-from ledger.acts.correcting.insertion import Insertion
+from ledger.acts.correcting.insertion import Insertion, has_formula
 from ledger.acts.correcting.replaying import replay_event
+from ledger.acts.scoring.recomputing import load_others_results
 from ledger.aggregates.scorecard import Scorecard
-from ledger.kernel.events import AnyRecorded, standing
-from ledger.ledger import Ledger
-from ledger.projections.inversions import stated_day
+from ledger.kernel.events import AnyRecorded
 
 
-def passes_other_steps(ledger: Ledger, wrong: Steps, day: date) -> bool:
-    """Return whether, on `day`, an entry belongs on the other side of a step of its scorecards."""
-    first_by_card = {
-        r.stream: r for r in reversed(wrong) if Scorecard.owns(r.stream) and r.on != day
-    }
-    return any(
-        (step.on > day) == (step.order < first.order)
-        for stream, first in first_by_card.items()
-        for step in standing(ledger.journal.history(stream))
-        if step not in wrong and step.facts.nature != "DERIVED" and (stated_day(step) or day) != day
+def passes_other_steps(desk: Desk, wrong: Steps, day: date) -> bool:
+    """Return whether, on `day`, an entry belongs on the other side of a step that it bears on."""
+    for event in wrong:
+        if not Scorecard.owns(event.stream) or event.on == day:
+            continue
+        card = desk.state(Scorecard, event.stream)
+        for step in card.past:
+            if _is_dated_entry(step, wrong) and step.on != day:
+                is_stored_earlier = step.order < event.order
+                if is_stored_earlier == (step.on > day):
+                    return True
+        if card.has_relative_criteria and has_formula(event):
+            _, versions = load_others_results(desk, card.code(1), card.unit, card.criteria)
+            rivals = desk.states(Scorecard, [*filter(Scorecard.owns, versions)])
+            results = (r for rival in rivals for r in rival.past if has_formula(r))
+            first_day, last_day = sorted((event.on, day))
+            if any(_is_dated_entry(r, wrong) and first_day <= r.on <= last_day for r in results):
+                return True
+    return False
+
+
+def _is_dated_entry(step: AnyRecorded, wrong: Steps) -> bool:
+    return (
+        bool(step.dated)
+        and step.facts.nature != "DERIVED"
+        and all(step.position != event.position for event in wrong)
     )
 
 
@@ -38,10 +54,9 @@ class Redating(Insertion):
     def _with_positions(self, events: Steps) -> Iterator[AnyRecorded]:
         """Yield the right events as the replacements of the wrong ones."""
         self.queue_corrections(self._rewound.wrong, events, None)
-        queued = {**self._queued_events}
+        right = [event for queue in self._queued_events.values() for event in queue]
         self._queued_events.clear()
         order = [event.subject for event in events]
-        right = (event for replacements in queued.values() for event in replacements)
         yield from sorted(right, key=lambda event: order.index(event.subject))
 
     def _add_own(self, event: AnyRecorded) -> None:

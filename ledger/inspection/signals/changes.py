@@ -20,6 +20,7 @@ from ledger.aggregates.scorecard import (
     CriterionAdjusted,
     CriterionScored,
     ExplanationGiven,
+    Layer,
     ResultNotified,
     Scorecard,
     SelfScoreSubmitted,
@@ -202,6 +203,12 @@ class UnitRecord:
     def on_scale(self, points: int) -> Decimal:
         """Convert points from a scale of 1000 to this scorecard's scale."""
         return points * self.card.scale.total / SCALE
+
+    @property
+    def own_total(self) -> Decimal:
+        """The total of the self-score, with formulas as all units' results leave them."""
+        total, _ = self.card.total_and_missing(Layer.SELF)
+        return self.self_score.facts.total if total is None else total
 
     def per_cent(self, points: Decimal) -> Decimal:
         """Return points in per cent of this card's scale, by which units are compared."""

@@ -248,17 +248,19 @@ def grave_effects(reckoning: Reckoning, override: Override, on: date) -> list[Ov
         first, last = span.chain_span
         if override.is_clerical and span.before_typo:
             first = min(first, span.before_typo)
-        measured = span._replace(chain_span=(first, last))
+        measured_span = span._replace(chain_span=(first, last))
         for compare in (major_effects, _minor_removals):
-            effects += compare(reckoning, override.season, measured, on)
+            effects += compare(reckoning, override.season, measured_span, on)
     # A corrected fact that bars a holder takes its award away, with or without a quota.
-    weighed = (
+    weighed_effects = (
         effect._replace(gravity=Gravity.AWARDS)
         if effect.lost_award_stage and override.corrects
         else effect
         for effect in effects
     )
-    grave = dict.fromkeys(effect for effect in weighed if effect.gravity and not effect.has_lapsed)
+    grave = dict.fromkeys(
+        effect for effect in weighed_effects if effect.gravity and not effect.has_lapsed
+    )
     return sorted(grave, key=lambda effect: (-effect.gravity, not effect.lost_award_stage))
 
 

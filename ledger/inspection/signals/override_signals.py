@@ -192,11 +192,11 @@ def override_signals(
                 _own_signal(reckoning, _Report(override, gravity, undoing, effects), on)
             )
     for typing_day, reports in by_typing_day.items():
+        of_day = (override for override in overrides if override.typing_day == typing_day)
         weak_entries = [
             override
-            for override in overrides
-            if override.typing_day == typing_day
-            and override.rewrites_past
+            for override in of_day
+            if override.rewrites_past
             and override.entry not in strong
             and not is_harmless(reckoning, override, on)
         ]
@@ -215,9 +215,9 @@ def _signal_of_day(
     )
     signals = [_own_signal(reckoning, report, on) for report in gravest_first]
     sentences = [signal.says for signal in signals[:_MOST_NAMED]]
-    if unnamed := len(signals[_MOST_NAMED:]) + len(weak_entries):
+    if unnamed_count := len(signals[_MOST_NAMED:]) + len(weak_entries):
         sentences.append(
-            phrase("Cùng ngày, người này còn ghi muộn hoặc sửa {count} việc.", count=unnamed)
+            phrase("Cùng ngày, người này còn ghi muộn hoặc sửa {count} việc.", count=unnamed_count)
         )
     positions = {position for signal in signals for position in signal.positions}
     positions.update(link.event.position for entry in weak_entries for link in entry.links)

@@ -168,8 +168,8 @@ def signal_sentence(
     ]
     sentences = [sentence]
     if holdings:
-        held = join_messages("; ", holdings)
-        sentences.append(phrase("{held}, nay mất suất đó.", held=held))
+        held_awards = join_messages("; ", holdings)
+        sentences.append(phrase("{held}, nay mất suất đó.", held=held_awards))
     elif places:
         moved_unit = name(places[0].unit or "")
         sentences.append(

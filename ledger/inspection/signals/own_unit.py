@@ -52,7 +52,7 @@ def own_unit_signals(cluster: ClusterRecord) -> Iterator[SignalView]:
             else NO_STAKE
         )
         # A reprimand or the council can change the total without an adjustment.
-        is_kept = unit.total == unit.self_score.facts.total
+        is_kept = unit.total == unit.own_total
         own_change = phrase(
             "giữ nguyên điểm" if is_kept else "không bị cụm, khối tự điều chỉnh điểm"
         )
@@ -90,7 +90,7 @@ def _describe_members(members: Sequence[UnitRecord]) -> str:
     )
     if not any(nets):
         span = both("giữ nguyên điểm", "kept their points")
-    if any(member.total != member.self_score.facts.total + member.net_change for member in members):
+    if any(member.total != member.own_total + member.net_change for member in members):
         span = phrase("{change}, chỉ kể các điều chỉnh do cụm, khối tự quyết", change=span)
     return span
 

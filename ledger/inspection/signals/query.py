@@ -143,8 +143,10 @@ def previewed_signals_by_season(
     if not events:
         return {}
     before, after = before_and_after(ledger, events)
-    objected = [event.facts.entry for event in events if type(event.facts) is EntryObjected]
-    subjects = [*events, *before.events_at(objected)]
+    objected_positions = [
+        event.facts.entry for event in events if type(event.facts) is EntryObjected
+    ]
+    subjects = [*events, *before.events_at(objected_positions)]
     streams = {event.stream for event in subjects}
     codes, today = {*map(season_of, streams)}, ledger.today()
     by_season = {}
@@ -158,20 +160,17 @@ def previewed_signals_by_season(
             for signal in (_strong_signals(before, season, today, units) if strong_signals else ())
         }
         # Keep the new signals, and those that grew and cite one of the command's events.
-        raised = [
+        raised_signals = [
             signal
             for signal in strong_signals
             if signal.key not in sizes
             or (_size(signal) > sizes[signal.key] and signal.positions[-1] >= events[0].position)
         ]
         first = events[0].position
-        strong = [
-            change
-            for change in changes_in(after, season, streams, with_late=True)
-            if _is_touched_from(change, first)
-            and (own_overrides or change.event.position < first)
-            and is_strong(after, change, today)
-        ]
+        changes = changes_in(after, season, streams, with_late=True)
+        changes = [change for change in changes if own_overrides or change.event.position < first]
+        changes = [change for change in changes if _is_touched_from(change, first)]
+        strong = [change for change in changes if is_strong(after, change, today)]
         older_entries = {change.entry for change in strong if change.event.position < first}
         strong_before = {
             change.entry
@@ -183,7 +182,10 @@ def previewed_signals_by_season(
         overrides = [change for change in strong if change.entry not in strong_before]
         by_key = {
             signal.key: signal
-            for signal in (*override_signals(after, overrides, today, strong_signals), *raised)
+            for signal in (
+                *override_signals(after, overrides, today, strong_signals),
+                *raised_signals,
+            )
         }
         by_season[season] = sorted(by_key.values(), key=lambda signal: signal.order)
     return by_season

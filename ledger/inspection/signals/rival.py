@@ -12,7 +12,6 @@ from collections.abc import Iterator
 from decimal import Decimal
 from statistics import median
 
-from ledger.aggregates.scorecard import Layer
 from ledger.english.phrases import phrase
 from ledger.inspection.signals.changes import UnitRecord
 from ledger.inspection.signals.record import ClusterRecord
@@ -49,9 +48,7 @@ def rival_signals(cluster: ClusterRecord) -> Iterator[SignalView]:
 
 
 def _self_score_share(unit: UnitRecord) -> Decimal:
-    """Return the self-score as a percentage, with formulas as all units' results leave them."""
-    total, _ = unit.card.total_and_missing(Layer.SELF)
-    return unit.per_cent(unit.self_score.facts.total if total is None else total)
+    return unit.per_cent(unit.own_total)
 
 
 def _overtaking_signal(

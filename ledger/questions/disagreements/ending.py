@@ -101,8 +101,8 @@ def points_returned(reckoning: Reckoning, on_one_line: Iterable[Dispute]) -> dic
         if state.figure is None or (points := ending_of(reckoning, state).points) is None:
             continue
         if state.result:
-            raised, ended = keys[state.positions[0]], keys[state.result]
-            gains.append(_Gain(raised, ended, state.stream, state.figure, points))
+            raising_key, ending_key = keys[state.positions[0]], keys[state.result]
+            gains.append(_Gain(raising_key, ending_key, state.stream, state.figure, points))
     by_stream: dict[str, Decimal] = {}
     counted_gains: list[_Gain] = []
     for gain in sorted(gains, key=attrgetter("ended_order")):

@@ -62,8 +62,12 @@ def _as_heard(history: Sequence[AnyRecorded], step: AnyRecorded) -> Sequence[Any
     """
     typed_at = first_position(step)
     voidings = (r for r in history if type(r.facts) is EnteredInError and not r.corrects)
-    ignored = {r.position for r in voidings if r.facts.position < typed_at < r.position}
-    return standing([r for r in history if r.position not in ignored] if ignored else history)
+    ignored_positions = {r.position for r in voidings if r.facts.position < typed_at < r.position}
+    return standing(
+        [r for r in history if r.position not in ignored_positions]
+        if ignored_positions
+        else history
+    )
 
 
 def _card_heard(reckoning: Reckoning, unit: str, step: AnyRecorded, code: str) -> Scorecard:
@@ -92,9 +96,9 @@ def dispute_by_date(reckoning: Reckoning, state: Dispute) -> Dispute:
     if effects == step.facts.effects:
         return state
     # Only whether the points change at all can turn a decision into another outcome.
-    outcome, implied = step.facts.outcome, state.outcome_of(effects)
-    if outcome == "STANDS" or (implied == "STANDS" and step.facts.matter.kind == "SCORE"):
-        outcome = implied
+    outcome, implied_outcome = step.facts.outcome, state.outcome_of(effects)
+    if outcome == "STANDS" or (implied_outcome == "STANDS" and step.facts.matter.kind == "SCORE"):
+        outcome = implied_outcome
     decision = step.facts.model_copy(update={"effects": effects, "outcome": outcome})
     return state.but(decision=decision, outcome=outcome)
 
@@ -103,11 +107,11 @@ def _with_figure(state: Dispute, card: Scorecard, code: str) -> Dispute:
     """Return a disagreement with the disputed points of `card`."""
     if not card.has_criterion_or_group(code):
         return state.but(figure=None)
-    claimed = state.claimed
+    claimed_points = state.claimed
     # The command reads a claim on a penalty as a deduction, but only if it finds the scorecard.
-    if state.figure is None and claimed and card.leaf_or_group(code).type == "penalty":
-        claimed = -abs(claimed)
-    return state.but(figure=card.figure(code, Layer.COUNCIL), claimed=claimed)
+    if state.figure is None and claimed_points and card.leaf_or_group(code).type == "penalty":
+        claimed_points = -abs(claimed_points)
+    return state.but(figure=card.figure(code, Layer.COUNCIL), claimed=claimed_points)
 
 
 def _effect_by_date(reckoning: Reckoning, decision: AnyRecorded, effect: Effect) -> Effect:
@@ -120,8 +124,8 @@ def _effect_by_date(reckoning: Reckoning, decision: AnyRecorded, effect: Effect)
     # `before` may be the cluster's points instead of the council's, without any late entry.
     [history] = reckoning.histories([card.stream]).values()
     typed_at = first_position(decision)
-    known = Scorecard.folded(card.stream, [r for r in history if r.position < typed_at])
-    is_unchanged = with_group(reckoning, known, code).figure(code, Layer.COUNCIL) == points
+    known_events = Scorecard.folded(card.stream, [r for r in history if r.position < typed_at])
+    is_unchanged = with_group(reckoning, known_events, code).figure(code, Layer.COUNCIL) == points
     return effect if is_unchanged else effect.model_copy(update={"before": points})
 
 
@@ -184,14 +188,14 @@ def restated_steps(reckoning: Reckoning, state: Dispute) -> tuple[RestatedStep, 
     stream = Scorecard.stream_id(state.code(1), matter.unit or matter.raised_by)
     [history] = reckoning.histories([stream]).values()
     steps = (
-        _restated(reckoning, step, stream, history, matter.criterion if matter.unit else None)
+        _restate_step(reckoning, step, stream, history, matter.criterion if matter.unit else None)
         for step in state.past
         if step.topic in _STEP_NAMES
     )
     return tuple(filter(None, steps))
 
 
-def _restated(
+def _restate_step(
     reckoning: Reckoning,
     step: AnyRecorded,
     stream: str,
@@ -209,20 +213,20 @@ def _restated(
     def by_date(events: Sequence[AnyRecorded]) -> _Figures:
         return figures(split_at(_as_heard(events, step), step)[0])
 
-    known = [event for event in history if event.position < first_position(step)]
-    recorded = latest = by_date(known)
+    known_events = [event for event in history if event.position < first_position(step)]
+    recorded = latest = by_date(known_events)
     if is_sealed:  # the file holds the scorecard as it was typed, whatever the days
-        recorded = figures(known)
+        recorded = figures(known_events)
     elif type(step.facts) is DisagreementRaised:
         recorded = step.facts.figure, None
     if recorded == (present := by_date(history)):
         return None
     entries = []
-    for _, group in groupby(history[len(known) :], attrgetter("act")):
-        known += group
-        previous, latest = latest, by_date(known)
+    for _, group in groupby(history[len(known_events) :], attrgetter("act")):
+        known_events += group
+        previous, latest = latest, by_date(known_events)
         if latest != previous:
-            entries.append(event_view(_entry_of(reckoning.with_its_act(known[-1]), stream)))
+            entries.append(event_view(_entry_of(reckoning.with_its_act(known_events[-1]), stream)))
     return RestatedStep(
         step=event_view(step), recorded=recorded[0], points=present[0],
         recorded_total=recorded[1], total=present[1], entries=(*entries,),

@@ -604,9 +604,9 @@ def _ballot(
     if vote is None or vote.ballot is None:
         return None
     recorded = next(
-        r
-        for r in events
-        if r.facts is vote or (vote is state.decision and r.position == state.result)
+        event
+        for event in events
+        if event.facts is vote or (vote is state.decision and event.position == state.result)
     )
     return BallotView(
         position=recorded.position,

@@ -55,17 +55,17 @@ def precedents(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
     name = _criterion_name(ledger, stream, current.matter, cut)
     reckoning = ledger.reckoning(cut)
     states = [Dispute.folded(other, history) for other, history in histories.items()]
-    raised = day_keys(state.past[0] for state in states if state.matter)
+    raising_keys = day_keys(state.past[0] for state in states if state.matter)
     cases = []
-    for stored in states:
-        matter = stored.matter
+    for stored_state in states:
+        matter = stored_state.matter
         if matter is None or matter.kind != current.matter.kind or matter.criterion is None:
             continue
-        if raised[stored.past[0].position] >= raised[current.past[0].position]:
+        if raising_keys[stored_state.past[0].position] >= raising_keys[current.past[0].position]:
             continue
-        if _criterion_name(ledger, stored.stream, matter, cut) != name:
+        if _criterion_name(ledger, stored_state.stream, matter, cut) != name:
             continue
-        state = dispute_by_date(reckoning, stored)
+        state = dispute_by_date(reckoning, stored_state)
         decision, raising = state.decision, state.past[0]
         cases.append(
             LikeCase(
@@ -86,7 +86,7 @@ def precedents(ledger: Ledger, stream: str, cut: Cut) -> tuple[LikeCase, ...]:
                 position=raising.position,
             )
         )
-    return tuple(sorted(cases, key=lambda case: raised[case.position], reverse=True))
+    return tuple(sorted(cases, key=lambda case: raising_keys[case.position], reverse=True))
 
 
 def _criterion_name(ledger: Ledger, dispute: str, matter: DisputeMatter, cut: Cut) -> str:

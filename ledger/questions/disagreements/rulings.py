@@ -203,15 +203,15 @@ def _recorded_ruling(remedy: DisputeRemedy, cluster: SupposedCluster) -> RulingV
         before = SupposedCluster(reckoning.supposing(), remedy.season, remedy.unit)
     elif parts:
         # The registers that the decision was entered into are needed, whatever their days.
-        omitted = [
+        omitted_events = [
             event
             for event in later
             if not (Season.owns(event.stream) or Cluster.owns(event.stream))
             or event.position > decision.position
         ]
-        before = SupposedCluster(reckoning, remedy.season, remedy.unit, without=omitted)
-        own = {part.position for part in parts}
-        others = [event for event in omitted if event.position not in own]
+        before = SupposedCluster(reckoning, remedy.season, remedy.unit, without=omitted_events)
+        own_events = {part.position for part in parts}
+        others = [event for event in omitted_events if event.position not in own_events]
         after = SupposedCluster(reckoning, remedy.season, remedy.unit, without=others)
     ruling, body = remedy.last_ruling, decision.facts.referred_to
     return _view(remedy, ruling, parts=parts, body=body, before=before, after=after.result)

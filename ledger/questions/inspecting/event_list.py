@@ -462,9 +462,9 @@ def _listed_events(
         _view(events[position], versions, names, corrected_totals.get(position))
         for position in positions
     )
-    rejudged = rejudged_views(ledger, cut, events.values())
+    rejudged_steps = rejudged_views(ledger, cut, events.values())
     for view in views:
-        view.rejudged = rejudged.get(view.position)
+        view.rejudged = rejudged_steps.get(view.position)
     if clock_corrections(ledger):  # do not report a delay if the clock was unreliable
         for view in views:
             if doubt_declared_at(

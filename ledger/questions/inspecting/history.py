@@ -192,7 +192,7 @@ def history_entries(
     stream, entries = Scorecard.stream_id(season, unit), []
     is_corrected = any(event.corrects for event in by_position.values() if event.stream == stream)
     card = ledger.journal.history(stream, cut) if is_corrected else ()
-    rejudged = rejudged_views(ledger, cut, events)
+    rejudged_steps = rejudged_views(ledger, cut, events)
     for recorded in events:
         criterion, before, after = figures[recorded.position]
         fields = version_fields(recorded, versions)
@@ -206,7 +206,7 @@ def history_entries(
                 person=person_reference(recorded),
                 person_name=names.get(recorded.position),
                 corrected=total_correction_for(ledger, recorded, lambda _: card) if card else None,
-                rejudged=rejudged.get(recorded.position),
+                rejudged=rejudged_steps.get(recorded.position),
             )
         )
     return tuple(entries)

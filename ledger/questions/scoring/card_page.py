@@ -181,7 +181,8 @@ def awards_on_card(
 ) -> tuple[AwardOnCard, ...]:
     """Return the awards that a unit was nominated, proposed or decided for; it may be none."""
     cut, _ = ledger.cut(as_of, valid_on)
-    reckoning, card = ledger.reckoning(cut), Scorecard.stream_id(season, unit)
+    reckoning = ledger.reckoning(cut)
+    card = Scorecard.stream_id(season, unit)
     rules = rules_for_wording(ledger, season, valid_on)
     return _awards(award_by_date(reckoning, season, unit), rules, reckoning.histories([card])[card])
 

@@ -202,8 +202,8 @@ def effect(
 @reckoned
 def cluster_events(reckoning: Reckoning, season: str, cluster: str) -> ClusterEvents:
     """Return what `effect` reads, for callers that suppose many things and keep no `Reckoning`."""
-    stored = reckoning.histories(streams_of(reckoning, season, cluster))
-    histories = with_steps_by_date(reckoning, stored)
+    stored_events = reckoning.histories(streams_of(reckoning, season, cluster))
+    histories = with_steps_by_date(reckoning, stored_events)
     events = sorted(chain(*histories.values()), key=attrgetter("position"))
     present = successors(chain(*map(standing, histories.values())))
     year = reckoning.state(Season, season, undated=True)

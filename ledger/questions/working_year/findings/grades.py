@@ -87,11 +87,11 @@ def _with_grade_of(result: ClusterResult, decision: AnyRecorded, grounds: Histor
     # Whether a tie took the grade over its quota is checked with the other units' decisions.
     is_breach = due.is_contradicted_by(facts.grade, result.rules)
     is_breach |= tied_for is not None and facts.grade == due.grade
-    judged = facts.model_copy(update={"by_rules": due, "contradicts": is_breach})
+    judged_facts = facts.model_copy(update={"by_rules": due, "contradicts": is_breach})
     if due.words() == facts.by_rules.words():
-        return decision.model_copy(update={"facts": judged})
+        return decision.model_copy(update={"facts": judged_facts})
     late = find_late_entries(decision, decision, facts.by_rules, due, grounds)
-    return RejudgedStep.of(decision, judged, facts, late)
+    return RejudgedStep.of(decision, judged_facts, facts, late)
 
 
 def _rules_give(due: GradeByRules) -> str:
