@@ -96,7 +96,9 @@ def own_unit(seeder: DemoSeeder) -> None:
 def backdate_a_change(seeder: DemoSeeder) -> None:
     """Have the clerk enter, after the notice, an earlier raise of a unit over a threshold."""
     day = seeder.on - timedelta(3)
-    report = paper(f"Báo cáo bổ sung mẫu số 27/BC ngày {viet_day(day)}")
+    report = paper(f"Báo cáo bổ sung mẫu số 27/BC-KTĐ ngày {viet_day(day)}")
+    says = "Khối thống nhất cộng 6 điểm ở tiêu chí I.3."
+    report = with_signed_file(seeder, report, CLERK.actor(), OFFICES.name, says=says)
     _adjust_points(
         seeder, RAISED_LATE, "I.3", 6, "Bổ sung minh chứng về chỉ tiêu chuyên môn", report,
         actor=CLERK.actor(), on=day, on_behalf_of=HEAD.body, represented=HEAD.role, source=report,

@@ -79,7 +79,7 @@ class RejudgedStep(Recorded[Any]):
     ) -> RejudgedStep:
         """Return a copy of `step` that has the data `facts`."""
         changes: dict[str, Any] = {"facts": facts, "first_facts": first_facts, "late": late}
-        return cls.model_construct(**vars(step) | changes)
+        return cls(**vars(step) | changes)
 
 
 class Ranking(Protocol):

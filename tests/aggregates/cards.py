@@ -116,6 +116,7 @@ def apply(points="-5.00", seen="0.00", criterion="P.1", code="VB1", **more):
 
 
 APPLIED = ReprimandApplied(
+    by_points=True,
     criterion="P.1",
     before="0.00",
     after="-5.00",
