@@ -218,6 +218,15 @@ def test_a_head_cannot_redate_a_cut_to_before_the_notice(office):
         cut_of(office, 12, "370", "360", corrects=corrects)
 
 
+def test_a_head_cannot_move_a_cut_past_its_own_step_and_replay_the_deputys(office):
+    typed(office, REVIEW, by=HEAD)
+    corrects = {"position": cut_of(office, 3, "370", "360").position, "reason": "gõ nhầm"}
+    cut_of(office, 10, "75", "70", criterion="I.3")
+    cut_of(office, 15, "360", "355", DEPUTY)
+    with pytest.raises(NotAllowed, match="Chỉ Thường trực"):
+        cut_of(office, 12, "370", "356", corrects=corrects)
+
+
 def test_a_later_deduction_that_states_its_points_keeps_them(office):
     clerk = typed(office, REVIEW)
     clerk.type(LARGE, amount=None, points="-5", seen="0")

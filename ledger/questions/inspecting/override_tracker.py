@@ -28,7 +28,7 @@ from datetime import date, timedelta
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
-from ledger.aggregates.award import AwardNominated, AwardReviewFlagged
+from ledger.aggregates.award import AwardNominated, AwardReviewClosed, AwardReviewFlagged
 from ledger.aggregates.council import Council
 from ledger.aggregates.dispute import DisagreementRaised, Dispute, PositionStated
 from ledger.aggregates.document_register import is_same_document
@@ -178,6 +178,7 @@ class OverrideTracker:
     - `settling_events`: the notices, votes and decisions so far, under their `_dependency_keys`.
     - `settled`: the same events, in order.
     - `exchanges`: the statements and replies so far, by stream.
+    - `closed_reviews`: the events that upheld an award after a review.
     - `decided_on`: the latest effective date of any decision so far.
     - `overriding_positions`: the positions of events that changed something settled or another's.
     - `corrections`: the corrections, replayed copies and error declarations so far.
@@ -201,6 +202,7 @@ class OverrideTracker:
         self.settling_events: dict[object, list[AnyRecorded]] = defaultdict(list)
         self.settled: list[AnyRecorded] = []
         self.exchanges: dict[str, list[AnyRecorded]] = defaultdict(list)
+        self.closed_reviews: list[AnyRecorded] = []
         self.decided_on = date.min
         self.overriding_positions: set[int] = set()
         self.corrections: list[AnyRecorded] = []
@@ -222,6 +224,8 @@ class OverrideTracker:
                     self.own_voidings[void.topic].append(event)
             if carried_from(event):
                 continue
+            if type(event.facts) is AwardReviewClosed:
+                self.closed_reviews.append(event)
             if event.topic.startswith(_EXCHANGES):
                 self.exchanges[event.stream].append(event)
             if settles(event):
@@ -283,7 +287,8 @@ class OverrideTracker:
             is_of_cluster = kind_of(event.stream) in _OF_WHOLE_CLUSTER
             day = _earliest_day(event)
             steps = self.settled if is_of_cluster else self._dependents(event, since=0)
-            later = [step for step in steps if day < step.on]
+            reviews = (r for r in self.closed_reviews if {*units_of(r)} & {*units_of(event)})
+            later = [step for step in (*steps, *reviews) if day < step.on]
             if is_inserted(event):
                 later += (old for old, _ in self._replayed_pairs(event.stream, act))
             void = mistaken_positions(self.corrections) if later else ()

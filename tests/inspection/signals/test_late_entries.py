@@ -267,3 +267,12 @@ def test_a_preview_of_several_entries_weighs_each_by_itself(year):
     lower_rating(year)
     foreseen = signals_of_preview(year.ledger, year.ledger.journal.since(start))
     assert overriding(year)[0].key in {signal.key for signal in foreseen}
+
+
+def test_a_ground_dated_before_a_closed_review_is_strong(year):
+    year.verified().granted()
+    lower_rating(year, day=25)
+    year.put("", "award.close-review", COUNCIL, day=27, unit=A, level=FLAG, reason="giữ nguyên")
+    assert overriding(year) == []
+    [opening, *_] = inspect(year, A, day=26).events
+    assert [opening.position in signal.positions for signal in overriding(year)] == [True]
