@@ -62,6 +62,7 @@ from ledger.kernel.events import AnyRecorded
 from ledger.kernel.refusals import Refused
 from ledger.kernel.topics import clause_about
 from ledger.kernel.values import DocumentRef, viet, viet_day
+from ledger.projections.versions import carried_from
 from ledger.rulebook.formulas import SCALE, FormulaInput, Lookup, PassFail
 from ledger.rulebook.leaf import Leaf, is_against_leader
 from ledger.rulebook.tariffs import TARIFF_LINE
@@ -108,7 +109,9 @@ def check_self_scores(check: LoadCheck, tables: Mapping[Group, GroupCriteria]) -
                 table.file,
                 both(f"{subject}, vì dòng của đơn vị này còn lỗi", f"the points of {unit}"),
             )
-        elif _repeats_voided_score(check, unit, rows) and not _ask_to_restore(check, cell):
+        elif _repeats_replayed_score(check, unit, rows) or (
+            _repeats_voided_score(check, unit, rows) and not _ask_to_restore(check, cell)
+        ):
             voided_units.add(unit)
         elif criteria:
             _check_card(check, unit, rows, on, criteria)
@@ -133,8 +136,25 @@ def _stated_day(check: LoadCheck, rows: Sequence[FileRow]) -> date | None:
 def _repeats_voided_score(check: LoadCheck, unit: str, rows: Sequence[FileRow]) -> bool:
     """Return whether rows repeat a self-score voided or corrected by a command, not a load."""
     history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
+    return _repeats(check, unit, rows, voided_on_purpose(history))
+
+
+def _repeats_replayed_score(check: LoadCheck, unit: str, rows: Sequence[FileRow]) -> bool:
+    """Return whether rows repeat a self-score as typed, which a late exemption has changed."""
+    history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
+    by_position = {event.position: event for event in history}
+    typed = valid = _valid_submission(check, unit)
+    while typed and typed.makes_room:
+        typed = by_position.get(carried_from(typed) or 0)
+    return bool(typed and typed is not valid and _repeats(check, unit, rows, {typed.position}))
+
+
+def _repeats(
+    check: LoadCheck, unit: str, rows: Sequence[FileRow], positions: AbstractSet[int]
+) -> bool:
+    """Return whether rows equal a void self-score at one of `positions`, and not the valid one."""
+    history = check.plan.histories.get(Scorecard.stream_id(check.season, unit), ())
     valid = _valid_submission(check, unit)
-    positions = voided_on_purpose(history)
     taken_back = (
         event
         for event in history
@@ -151,7 +171,7 @@ def _repeats_voided_score(check: LoadCheck, unit: str, rows: Sequence[FileRow]) 
 
 
 def _recorded_card(submission: AnyRecorded, rows: Sequence[FileRow]) -> Values:
-    """Return a self-score's values, labelled as `_repeats_voided_score` labels the rows."""
+    """Return a self-score's values, labelled as `_repeats` labels the rows."""
     lines = _lines(submission)
     return {"on": submission.on, "criteria": _codes(lines)} | {
         f"{row['code']} {column}": value

@@ -367,6 +367,24 @@ def test_what_did_not_apply_to_a_unit_of_the_group_still_does_not(founded, direc
     assert (marked.facts.version, marked.facts.reason) == (2, "không giao")
 
 
+@pytest.mark.parametrize("treatment", ["FULL_MARKS", "RESCALE"])
+def test_the_same_files_load_again_after_a_late_exemption(founded, directory, treatment):
+    season = office.SEASON + f'not_applicable = "{treatment}"\n'
+    season += "criteria_on = 2024-03-15\nself_scored_on = 2024-11-15\n"
+    load(founded, directory(season=season))
+    acted(
+        founded, "criteria.mark-not-applicable", {"season": "2024", "cluster": "K2", "group": "TH"},
+        on=date(2024, 5, 1), unit="TH01", criterion="II", reason="không giao",
+        source=DocumentRef(printed=PAPER), on_behalf_of="MN01",
+    )  # fmt: skip
+    assert state(founded, Scorecard, "scorecard/2024/TH01").own.get("II") != 395
+    head = founded.journal.head()
+    load(founded, directory(season=season))
+    assert founded.journal.head() == head
+    other = office.SELF_SCORES.replace("TH01,I,590", "TH01,I,580")
+    assert "580" in str(faults(founded.ledger, directory(season=season, self_scores=other)))
+
+
 def test_a_unit_that_joins_without_a_group_is_told_which_there_are(loaded, directory):
     for group, says in (
         ("", "phải ghi nhóm, vì cụm, khối này có nhiều nhóm tiêu chí; chấp nhận: MN, TH"),
