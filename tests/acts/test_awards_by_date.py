@@ -4,11 +4,13 @@ from datetime import date
 
 from ledger.kernel.refusals import Refused
 from ledger.public import award_register, signals
+from ledger.questions.awarding.changed_awards import changed_awards
 from ledger.questions.inspecting.history import event, history
 from ledger.questions.reporting.feeds import feed
 from ledger.questions.working_year.calendar import findings_of_season
 from tests.acts.conftest import CITY, COUNCIL, INSPECTORATE, A
 from tests.acts.review_flags import AWARD, YEAR_END, open_flags
+from tests.acts.test_history_by_day import EARLY_CUT, REVIEW, Clerk, notify
 from tests.acts.typed_year import TypedYear
 
 
@@ -51,6 +53,20 @@ def test_an_inspection_typed_after_a_later_award_makes_it_unlawful_when_made(off
     known_then = award_of(ledger, as_of=granted)
     assert (known_then.verdict_then.against_rules, known_then.rejudged) == (False, ())
     office.refused(Refused, "award.close-review", COUNCIL, reason="vẫn đủ", **AWARD)
+
+
+def test_an_award_whose_total_a_late_cut_changed_is_listed_and_flagged_for_that_cut(office):
+    clerk = Clerk(office, [REVIEW, EARLY_CUT])
+    clerk.type(REVIEW)
+    notify(office)
+    grant(office)
+    assert not changed_awards(clerk.ledger, "2024").awards
+    clerk.type(EARLY_CUT)
+    (row,) = changed_awards(clerk.ledger, "2024").awards
+    step = row.award.late_change
+    assert step.first_recorded.points - step.by_date.points == 60
+    (flag,) = (e for e in clerk.ledger.journal.history(f"award/2024/{A}") if "flagged" in e.topic)
+    assert clerk.ledger.journal.at(flag.facts.because_of).on == EARLY_CUT.day
 
 
 def test_a_late_conclusion_clears_a_breach_which_stays_in_sight(office):

@@ -185,7 +185,9 @@ def review_flags_after(
         if separately_dated.intersection(streams):  # each change gets a flag with its own date
             changes = _split_changes(new_events, cause_indexes)
         else:
-            changes = [_FactChange(cause_indexes[0], new_events, desk.mandate.on)]
+            # What only makes room for a late document is no cause.
+            cause_index = min(cause_indexes, key=lambda index: new_events[index].makes_room)
+            changes = [_FactChange(cause_index, new_events, desk.mandate.on)]
         flags += _flags_for_award(desk, award, before, changes, read_versions)
     return flags, read_versions
 

@@ -54,6 +54,7 @@ from ledger.aggregates.scorecard import (
 from ledger.aggregates.scorecard.figures import Move
 from ledger.aggregates.scorecard.movements import line_movements
 from ledger.aggregates.scorecard.review import ChangeOrigin
+from ledger.english.phrases import phrase
 from ledger.journal.journal import Mandate, Receipt
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import STREAMS, AnyRecorded, Event, InPlace, resuming_folds, standing
@@ -289,8 +290,11 @@ class Insertion(HistoryRewrite):
         if self.displaced:
             self.notices.insert(
                 0,
-                f"văn bản được ghi vào đúng ngày {viet_day(self._day)}, "
-                "trước các việc có ngày muộn hơn trên phiếu; sổ nêu rõ là ghi muộn",
+                phrase(
+                    "văn bản được ghi vào đúng ngày {day}, theo thứ tự ngày của các việc trên "
+                    "phiếu; sổ nêu rõ là ghi muộn",
+                    day=self._day,
+                ),
             )
         return receipt._replace(notices=tuple(self.notices))
 

@@ -153,10 +153,7 @@ def signal_sentence(
     def name(unit: str) -> str:
         return reckoning.state(Unit, unit).names.on(day) or unit
 
-    deed = describe_override(override)
-    if grave_effects and (document := _document_of(override)):
-        deed = join_messages("", (deed, " (", document.printed, ")"))
-    sentence = phrase("{who} {deed}.", who=role, deed=deed)
+    sentence = phrase("{who} {deed}.", who=role, deed=describe_override(override))
     if units:
         sentence = join_messages(": ", (with_others(name(units[0]), len(units) - 1), sentence))
     places = [effect for effect in grave_effects if effect.kind == "OUTCOME" and effect.unit]
@@ -167,6 +164,8 @@ def signal_sentence(
         if unit and stage
     ]
     sentences = [sentence]
+    if grave_effects and (document := _document_of(override)):
+        sentences.append(phrase("Việc đó ghi theo {document}.", document=document.printed))
     if holdings:
         held_awards = join_messages("; ", holdings)
         sentences.append(phrase("{held}, nay mất suất đó.", held=held_awards))

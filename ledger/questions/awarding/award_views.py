@@ -180,6 +180,18 @@ class AwardTold:
         return self.points_then not in {None, self.points}
 
     @property
+    def late_change(self) -> RejudgedTold | None:
+        """The last step, if a late document has changed the total with which it was recorded."""
+        step = next((step for step in self.rejudged if step.position == self.status_at), None)
+        differs = step and step.first_recorded.points != step.by_date.points
+        return step if differs and not self.corrected else None
+
+    @property
+    def is_on_changed_total(self) -> bool:
+        """Whether the award is still on, and its total changed after its last step was recorded."""
+        return bool(self.points_moved or self.late_change) and not self.dropped
+
+    @property
     def verdict_moved(self) -> bool:
         """Whether the rules say something else today than at the step, apart from the points."""
         earlier, now = self.verdict_then, self.verdict_now

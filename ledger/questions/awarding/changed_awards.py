@@ -44,13 +44,13 @@ def changed_awards(
     """Return the awards whose unit's total has changed since their last step.
 
     That step is the last nomination, proposal or decision, with the total of its own
-    day. Nominations that have ended are left out. Raises Unknown if the season did not exist at the
-    requested time.
+    day; a late document may have changed that too. Nominations that have ended are left out.
+    Raises Unknown if the season did not exist at the requested time.
     """
     register = award_register(ledger, season, as_of=as_of, valid_on=valid_on)
     position = register.as_of.position
     rows = []
-    for award in (award for award in register.awards if award.points_moved and not award.dropped):
+    for award in (award for award in register.awards if award.is_on_changed_total):
         state = award_by_date(ledger.reckoning(Cut(position, valid_on)), season, award.unit)
         act = ledger.journal.at(state.verdict_events(award.level)[-1].position)
         changes = whole_event_list(

@@ -222,18 +222,21 @@ class OverrideTracker:
                 void = self.events_by_position.get(event.facts.position)
                 if void and void.by.body == event.by.body:
                     self.own_voidings[void.topic].append(event)
-            if carried_from(event):
-                continue
-            if type(event.facts) is AwardReviewClosed:
-                self.closed_reviews.append(event)
-            if event.topic.startswith(_EXCHANGES):
-                self.exchanges[event.stream].append(event)
-            if settles(event):
-                self.settled.append(event)
-                for key in _dependency_keys(event):
-                    self.settling_events[key].append(event)
-                if event.facts.nature == "DECISION":
-                    self.decided_on = max(self.decided_on, event.on)
+            if not carried_from(event):
+                self._index_step(event)
+
+    def _index_step(self, event: AnyRecorded) -> None:
+        """Remember an event on which later commands may intrude."""
+        if type(event.facts) is AwardReviewClosed:
+            self.closed_reviews.append(event)
+        if event.topic.startswith(_EXCHANGES):
+            self.exchanges[event.stream].append(event)
+        if settles(event):
+            self.settled.append(event)
+            for key in _dependency_keys(event):
+                self.settling_events[key].append(event)
+            if event.facts.nature == "DECISION":
+                self.decided_on = max(self.decided_on, event.on)
 
     def reentered_events(self, act: Sequence[AnyRecorded]) -> dict[object, AnyRecorded]:
         """Return the events that a command re-enters soon after the same body voided them.
@@ -294,7 +297,7 @@ class OverrideTracker:
             void = mistaken_positions(self.corrections) if later else ()
             if step := _first_decision_or_notice(
                 step
-                for step in later
+                for step in _same_unit_first(event, later)
                 if step.position not in void and not self._is_requested(event, step, void)
             ):
                 return OverrideLink("LATE", event, None, step)
@@ -572,7 +575,7 @@ class OverrideTracker:
         if self.decided_on == date.min or day > self.decided_on:
             return None
         void = mistaken_positions(self.corrections)
-        for step in self._dependents(event, since=0):
+        for step in _same_unit_first(event, self._dependents(event, since=0)):
             is_before = day < step.on or (
                 day == step.on and event.dated and not is_within_grace(event, step)
             )
@@ -647,6 +650,11 @@ def settles(event: AnyRecorded) -> bool:
 def _first_decision_or_notice(dependents: Iterable[AnyRecorded]) -> AnyRecorded | None:
     """Return the first decision, or else the first notice or vote."""
     return max(dependents, key=lambda r: r.facts.nature == "DECISION", default=None)
+
+
+def _same_unit_first(event: AnyRecorded, steps: Iterable[AnyRecorded]) -> list[AnyRecorded]:
+    """Return the steps on the event's own units before those on their rivals."""
+    return sorted(steps, key=lambda step: {*units_of(step)}.isdisjoint(units_of(event)))
 
 
 def _dependency_keys(event: AnyRecorded) -> Iterator[object]:
