@@ -141,7 +141,8 @@ def test_an_award_is_flagged_once_by_the_net_change(office):
 def test_a_step_that_would_be_refused_is_named_and_nothing_is_recorded(office):
     wrong = opened(office, A)
     says = refusal(Refused, lambda: sheet(office, A, on=9, **mends(wrong)), office)
-    assert f"(sự kiện số {wrong + 1}) không còn ghi được" in says
+    assert says.startswith("ngày 09/12/2024, ")
+    assert f"(sự kiện số {wrong + 1}), không gửi lại điểm tự chấm được" in says
     assert says.endswith("Hãy sửa hoặc bỏ việc đó trước")
 
 

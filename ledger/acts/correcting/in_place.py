@@ -65,7 +65,7 @@ from ledger.aggregates.scorecard import (
 )
 from ledger.journal.journal import Cut, Mandate, Receipt
 from ledger.kernel.actors import Role
-from ledger.kernel.bilingual import both
+from ledger.kernel.bilingual import both, extend_message
 from ledger.kernel.events import (
     AnyRecorded,
     resuming_folds,
@@ -78,8 +78,9 @@ from ledger.kernel.refusals import (
     NotAllowed,
     Refused,
     Unknown,
+    WrongStage,
 )
-from ledger.kernel.values import LAST_POSITION
+from ledger.kernel.values import LAST_POSITION, viet_day
 from ledger.ledger import Ledger
 from ledger.projections.inversions import inversions
 from ledger.projections.versions import carried_from
@@ -242,7 +243,7 @@ def correct(
     if past_mandate.dated and passes_other_steps(desk, wrong, past_mandate.on):
         rewound = PastOfDay(ledger, past_mandate.on, wrong)
         with faults.at():
-            corrected_receipt = decide_in(rewound.ledger)
+            corrected_receipt = _decide_on_new_day(rewound, decide_in)
         faults.refuse()
         redating = Redating(desk, rewound, corrected_receipt, keep_agreed=False, corrects=corrects)
         redating.replay()
@@ -355,6 +356,18 @@ def _by_meeting(wrong: Steps, *, whole: bool) -> bool | None:
     return None if whole and was_by_meeting == would_be_inferred else was_by_meeting
 
 
+def _decide_on_new_day(rewound: PastOfDay, decide: Callable[[Ledger], Receipt]) -> Receipt:
+    """Run a corrected command on its new day; if a step before it forbids that, say what to do."""
+    try:
+        return decide(rewound.ledger)
+    except WrongStage as error:
+        prefix = both(f"ngày {viet_day(rewound.first_day)}, ", f"On {rewound.first_day}:")
+        advice = both(". Hãy sửa hoặc bỏ việc đó trước", "Correct or void that step first.")
+        (fault,) = error.errors
+        error.tell([fault._replace(says=extend_message(fault.says, before=prefix, after=advice))])
+        raise
+
+
 def _decide_in_place(
     ledger: Ledger,
     wrong: Steps,
@@ -377,7 +390,9 @@ def _decide_in_place(
         past = PastOfDay(ledger, day, wrong)
     past.base_histories = present.base_histories
     past.go_to(first)
-    past.day, past.card_cursors = day, {event.stream: event.order for event in reversed(wrong)}
+    if not (first.dated and day == first.on):
+        past.day = day
+    past.card_cursors = {event.stream: event.order for event in reversed(wrong)}
     _backdate_role(past, first_entry(ledger, first))
     try:
         return None, decide(past.ledger), past.writes
