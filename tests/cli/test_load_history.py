@@ -8,6 +8,7 @@ from decimal import Decimal
 import pytest
 
 from ledger.kernel.events import standing as valid
+from ledger.projections.cluster_result import award_history
 from ledger.questions.awarding.award_register import award_register
 from ledger.questions.supposing.scenario import Scenario
 from ledger.questions.supposing.what_if import what_if
@@ -43,7 +44,8 @@ def answers(stand, year):
     events = valid([*stand.journal.all()])
     verdicts = {
         (e.stream, e.facts.verdict.conclusion, e.facts.verdict.points, e.facts.contradicts)
-        for e in events
+        for unit in year.totals
+        for e in valid(award_history(ledger.reckoning(), "2024", unit))
         if "award.decided" in e.topic
     }
     without = {}

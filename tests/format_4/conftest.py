@@ -56,6 +56,7 @@ _CORRECTED = {
 _SENT_AGAIN = {
     "/v1/feeds/eligibility": ("season unit requested", "conflicts"),
     "/v1/feeds/awards": ("season unit level", "unit"),
+    "/v1/feeds/disagreements": ("season code", "criterion"),
     "/v1/feeds/clusters": ("season cluster", "head"),
 }
 """Feeds whose new columns depend on more events: the key, and a field whose rows may come later."""
@@ -107,6 +108,8 @@ def changed_answers(ledger, kept_in):
     _as_in_version_2(then.get("/v1/feeds/eligibility", {}).get("rows", ()))
     for address in (a for a in then if "/clusters/" in a and "/standings" in a):
         _as_listed_then(then[address], now[address])
+    for address in (a for a in then if a.endswith("/history")):  # now in the order of days
+        then[address]["entries"].sort(key=itemgetter("on"))
     for address, (columns, may_move) in _SENT_AGAIN.items():
         if feed := then.get(address):
             key = itemgetter(*columns.split())

@@ -56,6 +56,7 @@ from ledger.aggregates.scorecard.movements import line_movements
 from ledger.aggregates.scorecard.review import ChangeOrigin
 from ledger.english.phrases import phrase
 from ledger.journal.journal import Mandate, Receipt
+from ledger.kernel import patterns as re
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import STREAMS, AnyRecorded, Event, InPlace, resuming_folds, standing
 from ledger.kernel.refusals import LedgerError, Refused
@@ -70,6 +71,8 @@ from ledger.questions.inspecting.corrections import original_entry_key
 from ledger.questions.organising.directory import names_now
 from ledger.rulebook.unitemised import enclosing_groups, group_label, inner_first
 
+_TEMPORARY_NUMBER = re.compile(r"sự kiện số \d{19}")
+"""How a refusal cites an event that has no position yet."""
 _SEND_AGAIN = "sau đó hãy gửi lại tệp biên bản và sửa sai theo tệp ấy"
 _KEEP_AGREED = "hãy ghi với «Giữ điểm đã thống nhất»"
 
@@ -364,8 +367,8 @@ class Insertion(HistoryRewrite):
                 both(
                     f"sau việc «{cause.facts.words()}» ngày {viet_day(cause.on)} thì việc "
                     f"{describe_step(step)} không còn ghi được: "
-                    f"{error.says}. Hãy xem lại ngày của hai "
-                    "văn bản",
+                    f"{_TEMPORARY_NUMBER.sub('văn bản này', error.says)}. "
+                    "Hãy xem lại ngày của hai văn bản",
                     f"Inserted at {cause.on}, this makes the later event {step.position} "
                     "impossible. Check both days.",
                 ),
