@@ -553,7 +553,11 @@ def test_the_way_to_a_settlement_says_that_a_locked_card_keeps_its_points(office
     office.put("dispute.settle", HEAD, **agreed)
 
 
-def test_a_conclusion_that_the_council_asked_for_may_have_its_true_day(office):
+@pytest.mark.parametrize(("month", "clears_breach"), [(12, False), (11, True)])
+def test_a_conclusion_that_the_council_asked_for_may_have_its_true_day(
+    office, month, clears_breach
+):
+    """It overrides nobody. Only a day before the nomination, which clears a breach, is reported."""
     find_fault(office, code="HC")
     office.granted(B, MERIT)
     opened = CASES["OUTSIDE_FACT"].before(office)
@@ -562,10 +566,12 @@ def test_a_conclusion_that_the_council_asked_for_may_have_its_true_day(office):
     uphold(office, case)
     accused = accusations(office)
     office.put(
-        "conduct.conclude-inspection", STANDING, date(2024, 11, 20), unit=A, inspection="TT",
+        "conduct.conclude-inspection", STANDING, date(2024, month, 24), unit=A, inspection="TT",
         outcome="CLEAN", document=PAPER, on_behalf_of="TTQ", **YEAR,
     )  # fmt: skip
-    assert (accusations(office), office.owed(code="REFERRED")) == (accused, [])
+    new = [says for says in accusations(office) if says not in accused]
+    assert ["Sổ không còn nêu" in says for says in new] == [True] * clears_breach
+    assert office.owed(code="REFERRED") == []
 
 
 @pytest.mark.parametrize("is_opened", [False, True])
