@@ -7,9 +7,12 @@ from typing import NamedTuple, get_args
 
 import pytest
 
+from ledger.aggregates.guidance import Guidance
+from ledger.aggregates.scorecard import Layer
 from ledger.journal.journal import Mandate
 from ledger.kernel.events import STREAMS
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import Conflict, Refused
+from ledger.projections.cluster_result import award_history
 from ledger.questions.awarding.eligibility import eligibility
 from ledger.questions.awarding.ground_conflicts import ConflictCode, _conflict
 from ledger.questions.reporting.feeds import feed
@@ -76,11 +79,11 @@ def enter(office, *steps):
     return done[-1]
 
 
-def refusal(office, one, day):
+def refusal(office, one, day, kind=Refused):
     """Return the refusal of an entry, which its rehearsal gets as well."""
-    with pytest.raises(Refused) as rehearsed:
+    with pytest.raises(kind) as rehearsed:
         one.rehearse(office, day)
-    real = office.refused(Refused, one.act, one.by, on=day, **one.fields(office, day))
+    real = office.refused(kind, one.act, one.by, on=day, **one.fields(office, day))
     assert real.says == rehearsed.value.says
     return real
 
@@ -115,18 +118,26 @@ RAISE = revise("COMPLETED", "GOOD")
 # An impossible day
 
 
-@pytest.mark.parametrize(("before", "older"), [
-    ([(GRANT, JANUARY), (CANCEL, FEBRUARY)], (GRANT, JANUARY)),
-    ([RATED, LOWERED], (RAISE, dec(19))),
-    ([(guide(3), dec(16))], (guide(1), dec(15))),
-], ids=["grant", "rating", "guidance"])  # fmt: skip
-def test_an_older_paper_is_refused_but_not_one_of_the_same_day(office, before, older):
-    later, (author, day) = enter(office, Office.submitted, *before), before[-1]
-    refused = refusal(office, *older)
-    assert refused.field == "on"
-    for named in f"số {later.position})", paper(day)["printed"], author.by.body, STANDING.role.viet:
-        assert named in refused.says
-    assert noticed(office, older[0], day) == conflicts(office) == ()
+@pytest.mark.parametrize(("before", "older", "kind", "says"), [
+    ([(GRANT, JANUARY), (CANCEL, FEBRUARY)], (GRANT, JANUARY), Refused, "đã được tặng"),
+    ([RATED, LOWERED], (RAISE, dec(19)), Conflict, "xếp loại nay là «Hoàn thành xuất sắc"),
+], ids=["grant", "rating"])  # fmt: skip
+def test_a_paper_that_was_impossible_on_its_day_is_refused(office, before, older, kind, says):
+    enter(office, Office.submitted, *before)
+    refused = refusal(office, *older, kind=kind).says
+    assert (f"ngày {older[1]:%d/%m/%Y}" in refused, says in refused) == (True, True)
+    assert noticed(office, older[0], before[-1][1]) == conflicts(office) == ()
+
+
+def test_an_older_cut_goes_in_before_the_later_one(office):
+    enter(office, Office.reviewing, (adjust("70"), dec(16)), (adjust("60"), dec(15)))
+    assert (office.card(A).figure("I.3", Layer.COUNCIL), conflicts(office)) == (70, ())
+
+
+def test_an_older_guidance_goes_in_before_the_later_one(office):
+    enter(office, Office.submitted, (guide(3), dec(16)), (guide(1), dec(15)))
+    assert office.stand.ledger.state(Guidance, "2024").quotas["C1", "CITY_FLAG"] == 3
+    assert conflicts(office) == ()
 
 
 @pytest.mark.parametrize("steps", [
@@ -147,7 +158,8 @@ def test_what_overrules_nothing_is_accepted_without_a_word(office, steps):
 def test_an_older_reprimand_goes_in_at_its_day_without_a_conflict(office):
     forwarded = forward(paper(dec(1)), paper(dec(2))), dec(3)
     enter(office, Office.reviewing, forwarded, (deduct(1), dec(16)))
-    [notice] = noticed(office, deduct(0), dec(5))
+    notice, resized = noticed(office, deduct(0), dec(5))
+    assert "tức không đổi điểm" in resized  # The points that the later paper states stay.
     assert ("đúng ngày 05/12/2024" in notice, conflicts(office)) == (True, ())
 
 
@@ -200,9 +212,8 @@ REPRIMANDED = [Office.reviewing, (forward(paper(dec(1))), dec(3))]
 CASES = {
     "OUT_OF_ORDER": {
         "the council's line": Case(
-            [Office.agreed, (determine("70"), dec(27)), (determine("10"), dec(26))], determine("70")),
-        "a further cut": Case(
-            [Office.reviewing, (adjust("70"), dec(16)), (adjust("60"), dec(15))], adjust("60")),
+            [Office.agreed, (determine("70"), dec(27)),
+             (determine("10").but(document=paper(dec(26))), dec(28))], determine("70")),
         "a rating's document": Case([RATED, LOWERED, (RAISE.but(document=paper(dec(19))), dec(21))]),
         "a grant's document": Case([
             RATED, (GRANT, JANUARY), (CANCEL, FEBRUARY), (GRANT.but(document=paper(JANUARY)), TODAY)]),
@@ -373,9 +384,11 @@ def test_a_step_goes_by_the_facts_that_had_happened_on_its_day(office, step):
     prosecuted = enter(office, *ELIGIBLE, (PROSECUTE, JUNE)).position
     for day in JUNE, None:
         assert [r.facts.contradicts for r in step.rehearse(office, day).events] == [True]
-    made, *flags = step.put(office, date(2025, 6, 9)).events
+    (made,) = step.put(office, date(2025, 6, 9)).events
     assert (made.facts.verdict.headline, made.facts.contradicts) == ("ELIGIBLE", False)
     grants = step.by == CITY
+    by_date = award_history(office.stand.ledger.reckoning(), "2024", A)
+    flags = (r for r in by_date if "flagged" in r.topic)
     told = [(r.facts.decided, r.facts.because_of, r.on) for r in flags]
     assert told == [(made.position, prosecuted, JUNE)] * grants
     assert on_awards(office) == ["MOVED_AFTER_AWARD"] * grants
@@ -462,7 +475,7 @@ def test_a_stored_second_deduction_stays_and_blocks_no_correction(office):
         office, first, dec(7), before=was.after, after=was.after - 5, total=was.total - 5, **second
     )
     correct(office.stand.ledger, first.position, seen="75", reason="phê bình")
-    assert figure(office) == 65
+    assert office.card(A).figure("I.3", Layer.COUNCIL) == 65
 
 
 @pytest.mark.parametrize(("day", "told"), [(4, 0), (5, 0), (6, 1)])
@@ -509,6 +522,10 @@ def test_a_grant_whose_day_is_corrected_past_a_prosecution_is_against_the_rules(
 
 def test_an_official_rating_does_not_overrule_a_later_revision(office):
     rate("GOOD", status="PROVISIONAL").put(office, dec(1))
-    revised = revise("GOOD", "COMPLETED").put(office, dec(20)).position
-    with pytest.raises(Refused, match=f"sự kiện số {revised}"):
+    revise("GOOD", "COMPLETED").put(office, dec(20))
+    with pytest.raises(Conflict, match="10/12/2024"):
         rate("EXCELLENT", seen="COMPLETED").put(office, dec(10))
+    rate("EXCELLENT", seen="GOOD").put(office, dec(10))
+    ledger = office.stand.ledger
+    ratings = [eligibility(ledger, "2024", A, valid_on=day).party_rating for day in (dec(10), None)]
+    assert (ratings, conflicts(office)) == (["EXCELLENT", "COMPLETED"], ())

@@ -365,7 +365,7 @@ def test_a_changed_locked_total_is_told_and_listed_and_a_changed_award_is_flagge
     receipt = clerk.type(SMALL, keep_agreed=False)
     assert any("đổi từ 937,50 thành 935,50" in says for says in receipt.notices)
     *_, listed = overrides_in(clerk.ledger.reckoning(), "2024")
-    assert (listed.kinds, listed.is_clerical) == (("LATE",), False)
+    assert (listed.kinds, listed.is_only_late) == (("LATE",), False)
     assert "award.review-flagged.v1" in {r.topic for r in receipt.events}
     assert "ghi nhầm" not in repr(award_register(clerk.ledger, "2024"))
 

@@ -97,9 +97,8 @@ def test_a_corrected_step_is_one_step_also_after_it_was_carried(office, clerk, c
 def test_a_refusal_leads_to_the_step_and_to_the_council(office, clerk):
     sheet = step(office, CARD, "submitted").position
     late = checked(clerk, sheet, {"on": "09/12/2024"})
-    assert late.main.one(class_="faults").all(
-        "a", href=f"/events/{office.card(A).past[1].position}"
-    )
+    last_stage = step(office, CARD, "review-completed").position
+    assert late.main.one(class_="faults").all("a", href=f"/events/{last_stage}")
     decided = checked(clerk, sheet, {"lines.2.points": "74", "corrects.keep_stated": "0"})
     (way,) = [link for link in decided.links if "scorecard.determine" in link]
     assert f"Phường {A}" in clerk.read(way).main.text
