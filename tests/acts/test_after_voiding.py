@@ -123,7 +123,8 @@ def test_a_debt_of_a_void_unit_waits_for_its_new_registration(office):
 
     office.agreed(A)
     office.granted(A)
-    put("event.declare-error", STANDING, position=office.card(A).past[0].position)
+    voided = put("event.declare-error", STANDING, position=office.card(A).past[0].position)
+    put("award.flag-review", STANDING, because_of=voided, cause="SCORE_MOVED", level="CITY_FLAG")
     first = ledger.state(Unit, A).past[0]
     put("event.declare-error", STANDING, position=first.position)
     assert owed() == [("MOVED_AFTER_AWARD", "STANDING_BODY", "unit.register")]
@@ -185,10 +186,10 @@ def test_a_follower_of_awards_learns_that_a_replaced_ground_is_void(office):
     first = office.put("scorecard.submit", member(A), lines=low, **office.of(A))
     put("award.propose")
     office.put("scorecard.submit", member(A), lines=low, **office.of(A))
-    readers.follow("awards")
+    [before] = readers.follow("awards").values()
     void(office, first, "NOTHING")
     [row] = readers.follow("awards").values()
-    assert f"sự kiện số {first.position} đã được tuyên bố ghi nhầm" in row["faults_says"]
+    assert (before["faults"], row["faults"]) == ("AGAINST_RULES", "AGAINST_RULES_NOW")
 
 
 def test_the_reports_follow_a_voiding_in_a_stream_that_a_feed_does_not_name(office):

@@ -521,7 +521,7 @@ def test_a_set_without_rules_takes_points_as_given_and_stores_no_new_field(offic
 
 
 @pytest.mark.parametrize("by", [HEAD, STANDING])
-def test_a_late_result_of_the_leader_does_not_pass_another_cards_lock_unasked(computing, by):
+def test_only_the_standing_body_puts_a_leaders_late_result_before_another_cards_lock(computing, by):
     office, sent, paper_day, later = computing, *(date(2024, 12, day) for day in (2, 4, 6))
     for unit, result in ((A, "160"), (B, "120")):
         office.put("scorecard.submit", member(unit), sent, lines=entered(result), **office.of(unit))
@@ -538,9 +538,10 @@ def test_a_late_result_of_the_leader_does_not_pass_another_cards_lock_unasked(co
     office.put("scorecard.adjust", HEAD, later, **given | {"measured": "210"})
     if by == HEAD:
         with pytest.raises(NotAllowed, match="Chỉ Thường trực"):
-            office.put("scorecard.adjust", by, paper_day, late=True, **given)
+            office.put("scorecard.adjust", by, paper_day, **given)
+        assert office.total(B, "agreed") == locked
     else:
         given |= {"on_behalf_of": HEAD.body, "represented": "HEAD", "source": PAPER}
-    receipt = office.put("scorecard.adjust", by, paper_day, **given)
-    assert not any(r.makes_room for r in receipt.events)
-    assert office.total(B, "agreed") == locked
+        receipt = office.put("scorecard.adjust", by, paper_day, **given)
+        assert any("đổi từ 839,17 thành 812,50" in says for says in receipt.notices)
+        assert office.total(B, "agreed") == Decimal("812.5")

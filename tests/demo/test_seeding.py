@@ -271,7 +271,7 @@ def test_what_is_found_changes_only_with_the_number_of_its_reading(demo):
         for f in findings_of_cluster(demo.ledger, "2024", "CUM-06", valid_on=day).findings
     ]
     told_ = sha256(json.dumps(found, ensure_ascii=False).encode()).hexdigest()
-    assert (READING, len(found), told_[:16]) == (15, 58, "62803086cbdd3dfb")
+    assert (READING, len(found), told_[:16]) == (16, 58, "62803086cbdd3dfb")
 
 
 def test_the_late_reprimand_that_the_council_cites_is_applied(demo):
