@@ -191,10 +191,12 @@ def _carried_points(
             carry_over.clear()
         elif last.kind == "REMAINDER":
             continue  # A higher layer overrides the event.
-        elif last.amount and not _moves_by_amount(event, table_rows):
-            carry_over.pop(code, None)
         else:
             carry_over[code] += sum(row.amount for row in rows[:-1])
+            # A reprimand never raises points: if those that it states are higher, it only deducts.
+            would_raise = type(event.facts) is ReprimandApplied and carry_over[code] > -last.amount
+            if last.amount and not (would_raise or _moves_by_amount(event, table_rows)):
+                del carry_over[code]
     return carry_over
 
 
