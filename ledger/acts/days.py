@@ -24,6 +24,8 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 from pydantic import BaseModel
 
 from ledger.acts.dry_runs import events_of
+from ledger.aggregates.scorecard import ReprimandApplied, ReprimandReversed
+from ledger.aggregates.scorecard.movements import depends_on_points_of
 from ledger.journal.journal import Decided, Mandate
 from ledger.kernel.bilingual import both
 from ledger.kernel.events import AnyRecorded, EnteredInError, Event, State, standing
@@ -157,9 +159,30 @@ def with_later_steps_check[S: State](
         events = decision(card)
         if events:
             stop_behind_later(card.past, on)
+        for event in events_of(events):
+            _require_no_undated_reprimand(event, card.past, on)
         return events
 
     return decide
+
+
+def _require_no_undated_reprimand(event: Event, past: Sequence[AnyRecorded], day: date) -> None:
+    """Refuse a deduction whose points on `day` would include one that has only its typing day.
+
+    A table is exempt, because it states the points of its own date.
+    """
+    kinds = ReprimandApplied, ReprimandReversed
+    if not isinstance(event, kinds) or vars(event).get("from_table"):
+        return
+    later = [r for r in past if r.on > day and depends_on_points_of(event, r.facts)]
+    if later and all(isinstance(step.facts, kinds) for step in later):
+        says = both(
+            f"sự kiện số {later[0].position} không ghi ngày nên tính từ {viet_day(later[0].on)}; "
+            f"ghi sau việc đó thì điểm của ngày {viet_day(day)} sẽ sai. Hãy sửa ngày của việc đó",
+            f"Event {later[0].position} has no day, so it counts from {later[0].on}. Recorded "
+            f"after it, this would make the points of {day} wrong. Give that event its day.",
+        )
+        raise Refused(says, under=later[0].clause, field="on", code="wrong-day")
 
 
 def with_inversion_check[S: State](

@@ -153,7 +153,7 @@ def test_a_second_deduction_and_one_dated_before_the_lines_figure_get_notices(bo
         documents=[PAPER],
         **both.of(A),
     )
-    assert any("đã trừ văn bản này chưa" in n for n in deduct(both, "VB2", on="2024-12-21").notices)
+    assert any("trước là giảm 1,00" in n for n in deduct(both, "VB2", on="2024-12-21").notices)
 
 
 def test_returning_one_of_two_leaves_the_other_its_cost(both):

@@ -6,7 +6,7 @@ import pytest
 
 from ledger.aggregates.scorecard import Layer, Scorecard
 from ledger.journal.journal import Cut
-from ledger.kernel.refusals import Refused
+from ledger.kernel.refusals import Conflict, Refused
 from tests.acts.conftest import HEAD, A, lines, member
 from tests.acts.reprimanding import apply, forward, paper
 
@@ -24,8 +24,10 @@ def _under_review(office):
 
 @pytest.mark.parametrize("also", [{}, {"amount": "5"}])
 def test_the_earlier_one_given_by_its_end_figure_deducts_only_its_own_amount(office, also):
-    apply(office, document="VB2", on=december(10))
-    apply(office, points="-10", seen="-5", on=december(5), **also)
+    apply(office, document="VB2", points=None, amount="5", on=december(10))
+    with pytest.raises(Conflict, match="05/12/2024"):  # `seen` is the score of the paper's day
+        apply(office, points="-10", seen="-5", on=december(5), **also)
+    apply(office, points="-5", seen="0", on=december(5), **also)
     ledger = office.stand.ledger
     cuts = [Cut(ledger.journal.head()[0], december(day)) for day in (4, 7, 10)]
     cards = [ledger.state(Scorecard, "2024", A, until=cut) for cut in cuts]
@@ -40,15 +42,9 @@ def test_a_dated_one_is_refused_behind_one_that_counts_from_today(office):
 
 
 @pytest.mark.parametrize("also", [{}, {"amount": "10"}])
-def test_an_end_figure_that_a_later_one_may_include_is_refused_until_only_amounts_are_given(
-    office, also
-):
-    later = apply(office, document="VB2", points="-15", on=december(10)).position
-    with pytest.raises(Refused, match=rf"số {later}\b.*đã trừ cả văn bản này chưa"):
-        apply(office, points="-10", seen="0", on=december(5), **also)
-    own_amount = {"points": None, "amount": "5", "corrects": {"position": later, "reason": "nhầm"}}
-    apply(office, document="VB2", on=december(10), **own_amount)
-    apply(office, points=None, amount="10", on=december(5))
+def test_a_later_one_keeps_the_end_figure_that_it_stated(office, also):
+    apply(office, document="VB2", points="-15", on=december(10))
+    apply(office, points="-10", seen="0", on=december(5), **also)
     ledger = office.stand.ledger
     cuts = [Cut(ledger.journal.head()[0], december(day)) for day in (4, 7, 10)]
     cards = [ledger.state(Scorecard, "2024", A, until=cut) for cut in cuts]

@@ -96,9 +96,16 @@ def named(receipt):
 
 def test_a_second_reprimand_keeps_its_size_when_the_first_is_corrected(card):
     card.apply(1, points="-15", seen="0")
-    card.apply(2, points="-20", seen="-15")
+    card.apply(2, "5")
     assert not named(card.apply(1, "5", **card.mends(2)))
     assert (card.line(), card.costs(), card.resized()) == (-10, [5, 5], [])
+
+
+def test_a_second_reprimand_that_stated_its_points_keeps_them_and_is_named(card):
+    card.apply(1, points="-15", seen="0")
+    card.apply(2, points="-20", seen="-15")
+    assert named(card.apply(1, "5", **card.mends(2)))
+    assert (card.line(), card.costs(), card.resized()) == (-20, [5, 15], [])
 
 
 def test_a_reprimand_keeps_its_size_when_the_self_score_is_corrected(card):
@@ -177,7 +184,8 @@ def test_a_reprimand_that_the_self_score_included_is_named_when_that_rises(card)
 
 @pytest.mark.parametrize(("right", "rows_named"), [("54", 1), ("38", 2)])
 def test_a_table_keeps_its_cell_and_its_resized_rows_are_named(card, right, rows_named):
-    card.table({"document": "VB1", "amount": "5"}, {"document": "VB2", "amount": "5"})
+    rows = ({"document": f"VB{n}", "amount": "5", "seen": seen} for n, seen in ((1, 45), (2, 40)))
+    card.table(*rows)
     typed = card.moves()
     assert len(named(card.sheet(right, **card.mends(0, keep_size=True)))) == rows_named
     assert (card.line("I.3"), card.resized()) == (35, [])
@@ -185,6 +193,12 @@ def test_a_table_keeps_its_cell_and_its_resized_rows_are_named(card, right, rows
     assert card.moves() == typed
     with pytest.raises(Refused, match="không nâng điểm"):
         card.sheet("34", **card.mends(0))
+
+
+def test_a_table_that_gives_only_amounts_keeps_them(card):
+    card.table({"document": "VB1", "amount": "5"}, {"document": "VB2", "amount": "5"})
+    assert not named(card.sheet("54", **card.mends(0)))
+    assert card.line("I.3") == 44
 
 
 @pytest.mark.parametrize(("keep_size", "left"), [(None, 40), (False, 40), (True, 49)])
@@ -208,7 +222,7 @@ def test_an_adjustment_of_a_table_keeps_its_figure_whatever_the_corrector_says(c
 def stored(card, monkeypatch):
     """The second reprimand as earlier releases carried it: by its figure, and with no amount."""
     card.apply(1, points="-15", seen="0")
-    card.apply(2, points="-20", seen="-15")
+    card.apply(2, "5")
     with monkeypatch.context() as old:
         old.setattr(replaying, "deduction_figures", lambda e, _, before, __, **___: {"before": before, "after": e.after})  # fmt: skip
         card.apply(1, points="-5", seen="0", **card.mends(2))
