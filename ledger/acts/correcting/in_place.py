@@ -388,6 +388,7 @@ def _decide_in_place(
     past = PastJournal(ledger, without={event.position for event in wrong})
     if day and only_reads_cards:
         past = PastOfDay(ledger, day, wrong)
+        past.last_of_day = first.order
     past.base_histories = present.base_histories
     past.go_to(first)
     if not (first.dated and day == first.on):

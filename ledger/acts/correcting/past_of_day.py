@@ -82,6 +82,8 @@ class PastOfDay(PastJournal):
         """By stream, the `ReviewOpened` events that `opens` added."""
         self.passed_positions: set[int] | None = None
         """The events to show besides a card's `untouched` ones; by default, its `moved_ahead`."""
+        self.last_of_day = (LAST_POSITION, 0)
+        """The order up to which a card's events of the day itself are shown."""
 
     def hidden_events(self) -> list[AnyRecorded]:
         """Return the later events of the streams read so far: on scorecards last."""
@@ -102,7 +104,8 @@ class PastOfDay(PastJournal):
             steps = (*moved_ahead, *later)
             passed_events = (r for r in steps if r.position in self.passed_positions)
             return (*first_events, *passed_events)
-        earlier = (*first_events, *(r for r in moved_ahead if r.position not in self._without))
+        steps = (*first_events, *(r for r in moved_ahead if r.position not in self._without))
+        earlier = tuple(r for r in steps if r.on < self.first_day or r.order <= self.last_of_day)
         return (*earlier, *self._implied_opening(stream, earlier, later))
 
     def _implied_opening(self, stream: str, earlier: Steps, later: Steps) -> Steps:
